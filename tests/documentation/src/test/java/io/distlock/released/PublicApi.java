@@ -21,13 +21,15 @@ final class PublicApi {
             Pattern.compile("<p>(API: .*?; the rest may change|API: every public type|Internal: all)");
     private static final Pattern TYPE = Pattern.compile("\\{@link (\\w+)}");
 
+    private static final List<Class<?>> TYPES = Repository.publishedPackages().stream()
+            .flatMap(PublicApi::typesOf)
+            .flatMap(PublicApi::withNested)
+            .toList();
+
     private PublicApi() {}
 
     static List<Class<?>> types() {
-        return Repository.publishedPackages().stream()
-                .flatMap(PublicApi::typesOf)
-                .flatMap(PublicApi::withNested)
-                .toList();
+        return TYPES;
     }
 
     private static Stream<Class<?>> typesOf(Path description) {

@@ -6,7 +6,6 @@ import io.distlock.documentation.Metadata;
 import io.distlock.documentation.Repository;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -17,8 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("io.distlock.released.Released#baselines")
 class ReleasedApiTests {
-
-    private static final Pattern OURS = Pattern.compile("io\\.distlock\\.(?:[a-z]\\w*\\.)*[A-Z][\\w$]*");
 
     @Parameter
     String baseline;
@@ -59,13 +56,10 @@ class ReleasedApiTests {
         Released.list(baseline, "artifacts").isKeptBy(Repository.publishedArtifacts());
     }
 
-    /** Of the whole API, without what mentions a type that may change. */
+    /** Includes members that expose an internal type, because programs can call them too. */
     private static List<String> signatures() {
-        List<Class<?>> api = PublicApi.types();
-        Set<String> names = api.stream().map(Class::getName).collect(Collectors.toSet());
-        return api.stream()
+        return PublicApi.types().stream()
                 .flatMap(type -> Signatures.of(type).stream())
-                .filter(line -> OURS.matcher(line).results().allMatch(name -> names.contains(name.group())))
                 .toList();
     }
 

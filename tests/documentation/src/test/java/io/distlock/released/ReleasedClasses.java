@@ -41,7 +41,8 @@ class ReleasedClasses {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         Set<String> api = PublicApi.types().stream().map(Class::getName).collect(Collectors.toSet());
-        options.getFilters().getExcludes().add((BehaviorFilter) member -> needsOtherTypes(member, api));
+        options.getFilters().getExcludes().add((BehaviorFilter)
+                member -> isTest(member) || (!protectsInternalTypes() && needsOtherTypes(member, api)));
 
         List<JApiClass> compared = new JarArchiveComparator(options)
                 .compare(archives("released", released), archives("today", Repository.ROOT)).stream()
@@ -72,7 +73,17 @@ class ReleasedClasses {
                                         != null);
     }
 
-    /** Whether a method or constructor takes or returns a type of ours that is no API: then programs cannot use it. */
+    /** The test methods of the TCK are not API. */
+    private static boolean isTest(CtBehavior member) {
+        return member.hasAnnotation(Test.class);
+    }
+
+    /** These two releases did not promise the members that expose an internal type. */
+    private boolean protectsInternalTypes() {
+        return !released.endsWith("b5fc407") && !released.endsWith("04a58a2");
+    }
+
+    /** Whether a method or constructor takes or returns an internal type. */
     private static boolean needsOtherTypes(CtBehavior member, Set<String> api) {
         return OUR_TYPE.matcher(member.getSignature())
                 .results()

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 
 /**
@@ -51,8 +53,13 @@ final class Signatures {
                 .filter(method ->
                         Modifier.isProtected(method.getModifiers()) && !Modifier.isFinal(type.getModifiers()));
         return Stream.concat(inherited, forSubclasses)
-                .filter(method -> !method.isSynthetic())
+                .filter(method -> !method.isSynthetic() && !isTest(method))
                 .filter(method -> !OF_EVERY_OBJECT.contains(method.getName()));
+    }
+
+    /** The test methods of the TCK are not API. */
+    private static boolean isTest(Method method) {
+        return AnnotationSupport.isAnnotated(method, Testable.class);
     }
 
     private static boolean isSeen(Constructor<?> constructor) {
