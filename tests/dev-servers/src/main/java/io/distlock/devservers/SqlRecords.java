@@ -93,13 +93,15 @@ public final class SqlRecords {
             case Types.SMALLINT, Types.INTEGER, Types.BIGINT -> Long.toString(row.getLong(column));
             case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE ->
                 "'" + TIME.format(row.getTimestamp(column).toInstant().atOffset(ZoneOffset.UTC)) + "'";
-            default ->
-                "'"
-                        + row.getString(column)
-                                .replace("'", "''")
-                                .replace("\n", "' || CHR(10) || '")
-                                .replace("\t", "' || CHR(9) || '")
-                        + "'";
+            default -> literal(row.getString(column), row.getStatement().getConnection());
         };
+    }
+
+    /** Writes a string literal on one line. In MySQL, a backslash starts an escape sequence and {@code ||} means OR. */
+    private static String literal(String text, Connection connection) throws SQLException {
+        String quoted = "'" + text.replace("'", "''") + "'";
+        return connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB")
+                ? quoted.replace("\\", "\\\\").replace("\n", "\\n").replace("\t", "\\t")
+                : quoted.replace("\n", "' || CHR(10) || '").replace("\t", "' || CHR(9) || '");
     }
 }
