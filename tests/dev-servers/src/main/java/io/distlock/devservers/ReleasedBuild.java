@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,17 +33,31 @@ public final class ReleasedBuild {
     /** Searched for, because classes and modules move between versions. */
     private static Optional<Path> moduleOf(Class<?> type) {
         String file = type.getName().replace('.', '/') + ".class";
+        return module(folder -> Files.exists(folder.resolve("target/classes/" + file))
+                || Files.exists(folder.resolve("target/test-classes/" + file)));
+    }
+
+    private static Optional<Path> module(Predicate<Path> wanted) {
         try (Stream<Path> folders = Files.walk(Path.of(System.getProperty("released.build")), 2)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("target/classes/" + file))
-                            || Files.exists(folder.resolve("target/test-classes/" + file)))
-                    .findFirst();
+            return folders.filter(wanted).findFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private static String classPath(Class<?> main) {
-        Path module = moduleOf(main).orElseThrow(() -> new DevServerException("The released build has no " + main));
+        return moduleOf(main).map(ReleasedBuild::classPath).orElseGet(ReleasedBuild::classPathForNewWorker);
+    }
+
+    /** A worker that is newer than the release runs from today's test classes, on the released version of the module under test. */
+    private static String classPathForNewWorker() {
+        Path today = Path.of("").toAbsolutePath();
+        Path released = module(folder -> folder.endsWith(today.getFileName()))
+                .orElseThrow(() -> new DevServerException("The released build has no module " + today.getFileName()));
+        return classPath(released) + File.pathSeparator + today.resolve("target/test-classes");
+    }
+
+    private static String classPath(Path module) {
         try {
             return String.join(
                     File.pathSeparator,

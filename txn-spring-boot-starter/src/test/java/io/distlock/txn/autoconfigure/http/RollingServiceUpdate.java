@@ -1,0 +1,209 @@
+package io.distlock.txn.autoconfigure.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
+
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.devservers.WorkerEvent;
+import io.distlock.devservers.WorkerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Two services with service logs and XA call each other while their instances are killed and replaced by another version. Only {@code
+ * tests/compatibility/released} runs it; workers whose names begin with {@code old} use the released build.
+ */
+@Tag("database")
+class RollingServiceUpdate {
+
+    private static final String OLD = "old";
+    private static final String NEW = "new";
+
+    private final List<String> committed = new ArrayList<>();
+    private DatabaseServer server;
+    private Service order;
+    private Service stock;
+    private int transactions;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = DatabaseServer.start(Map.of("max_connections", "200"));
+        order = new Service("order");
+        stock = new Service("stock");
+        order.launch(OLD, stock);
+        stock.launch(OLD, order);
+        order.awaitReady();
+        stock.awaitReady();
+    }
+
+    @AfterEach
+    void stop() {
+        order.close();
+        stock.close();
+        server.close();
+    }
+
+    @Test
+    void transactionsStayAtomicDuringAnUpgradeAndADowngrade() {
+        replace(order, NEW, stock);
+        commitAndRollBack(order, stock);
+        commitAndRollBack(stock, order);
+        replace(stock, NEW, order);
+        replace(order, OLD, stock);
+    }
+
+    private void commitAndRollBack(Service initiator, Service called) {
+        String commits = begin(initiator);
+        String rollsBack = begin(initiator);
+
+        commit(initiator, commits);
+        rollBack(initiator, rollsBack);
+
+        awaitOutcomes();
+        assertThat(called.callbackStatus(commits)).isEqualTo(STATUS_COMMITTED);
+        assertThat(called.callbackStatus(rollsBack)).isEqualTo(STATUS_ROLLED_BACK);
+    }
+
+    /** Kills an instance while it initiates two transactions and has prepared branches of two others. */
+    private void replace(Service victim, String version, Service peer) {
+        String decided = begin(victim);
+        String undecided = begin(victim);
+        String peerCommits = begin(peer);
+        String peerRollsBack = begin(peer);
+        victim.address.way = (gateway, request, isOrder) -> null;
+        peer.address.way = victim.address.way;
+        commit(victim, decided);
+
+        victim.process.kill();
+        victim.launch(version, peer);
+        commit(peer, peerCommits);
+        rollBack(peer, peerRollsBack);
+        victim.awaitReady();
+        assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(4);
+        victim.address.way = Gateway.STRAIGHT;
+        peer.address.way = Gateway.STRAIGHT;
+
+        awaitOutcomes();
+        assertThat(peer.callbackStatus(decided)).isEqualTo(STATUS_COMMITTED);
+        assertThat(peer.callbackStatus(undecided)).isEqualTo(STATUS_ROLLED_BACK);
+    }
+
+    /** Returns when the called service has prepared its branch. */
+    private String begin(Service initiator) {
+        String id = initiator.name + "-" + ++transactions;
+        initiator.process.send("begin", id);
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> initiator.process.hasTold("called", id) || initiator.process.hasTold("ended", id));
+        assertThat(initiator.process.told()).as("call of " + id).noneMatch(event -> event.is("ended", id));
+        return id;
+    }
+
+    private void commit(Service initiator, String id) {
+        initiator.process.send("commit", id);
+        assertThat(initiator.process.await("ended", id).value("result")).isEqualTo("committed");
+        committed.add(id);
+    }
+
+    private static void rollBack(Service initiator, String id) {
+        initiator.process.send("rollback", id);
+        assertThat(initiator.process.await("ended", id).value("result")).isEqualTo("rolled-back");
+    }
+
+    private void awaitOutcomes() {
+        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
+            assertThat(server.preparedTransactions()).as("prepared branches").isZero();
+            for (Service service : List.of(order, stock)) {
+                assertThat(service.jdbc.queryForList("SELECT id FROM entry", String.class))
+                        .as("entries of " + service.name)
+                        .containsExactlyInAnyOrderElementsOf(committed);
+                assertThat(service.jdbc.queryForList(
+                                "SELECT content FROM distlock_txn_service_decision WHERE decision = 'COMMIT'"))
+                        .as("unacknowledged decisions of " + service.name)
+                        .isEmpty();
+            }
+        });
+    }
+
+    /** A database, an address, and one instance at a time. */
+    private final class Service {
+
+        private final String name;
+        private final String url;
+        private final JdbcTemplate jdbc;
+        private final Gateway address;
+        private WorkerProcess process;
+        private String version;
+        private int instances;
+
+        Service(String name) throws IOException {
+            server.createDatabase(name + "_db");
+            this.name = name;
+            this.url = server.jdbcUrl(name + "_db");
+            this.jdbc = new JdbcTemplate(DatabaseUrl.dataSource(url));
+            this.address = new Gateway();
+            jdbc.execute("CREATE TABLE entry (id VARCHAR(20) PRIMARY KEY)");
+        }
+
+        void launch(String nextVersion, Service peer) {
+            List<String> properties = new ArrayList<>(List.of(
+                    "test.bare=true",
+                    "test.peer=" + peer.address.url(),
+                    "spring.application.name=" + name,
+                    "spring.main.banner-mode=off",
+                    "spring.docker.compose.enabled=false",
+                    "spring.datasource.url=" + url,
+                    "spring.datasource.hikari.minimum-idle=1",
+                    "logging.level.io.distlock.txn=warn",
+                    "server.address=127.0.0.1",
+                    "server.port=0",
+                    "distlock.initialize-schema=always",
+                    "distlock.txn.completion-timeout=500ms",
+                    "distlock.txn.recovery.interval=500ms",
+                    "distlock.txn.recovery.patience=1h",
+                    "distlock.txn.log.scope=service",
+                    "distlock.txn.xa.enabled=true",
+                    "distlock.txn.http.enabled=true",
+                    "distlock.txn.http.clock-skew=0s",
+                    "distlock.txn.http.secret=" + Pod.SECRET,
+                    "distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url())));
+            if (DatabaseServer.isPostgres()) {
+                properties.add("spring.datasource.username=postgres");
+            }
+            version = nextVersion;
+            process = WorkerProcess.launch(
+                    "%s-%s-%d".formatted(version, name, ++instances),
+                    ServiceWorker.class,
+                    List.of(),
+                    properties.toArray(String[]::new));
+        }
+
+        void awaitReady() {
+            WorkerEvent ready = process.await("ready", "service");
+            assertThat(Boolean.parseBoolean(ready.value("released")))
+                    .as("whether the %s instance of %s runs on the released build", version, name)
+                    .isEqualTo(version.equals(OLD));
+            address.pods.clear();
+            address.pods.add((int) ready.number("port"));
+        }
+
+        long callbackStatus(String id) {
+            return process.await("completed", id).number("status");
+        }
+
+        void close() {
+            process.close();
+            address.close();
+        }
+    }
+}
