@@ -359,6 +359,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- CallCostIT needs the common pool of a machine with at most two processors -->
+          <argLine>${it.jvm} ${test.settings} -Djava.util.concurrent.ForkJoinPool.common.parallelism=1</argLine>
           <classpathDependencyExcludes>${compile-only}</classpathDependencyExcludes>
         </configuration>
       </plugin>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,8 +73,11 @@ class CallCostIT {
                 .block());
     }
 
-    /** Pools may still grow after the first call. */
+    /** The JDK starts a thread per response only if the common pool is this small. Pools may still grow after the first call. */
     private static void assertFewThreads(Callable<?> call) throws Exception {
+        assertThat(ForkJoinPool.getCommonPoolParallelism())
+                .as("the common pool's parallelism; set -Djava.util.concurrent.ForkJoinPool.common.parallelism=1")
+                .isOne();
         services.transact(call);
         long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
 
