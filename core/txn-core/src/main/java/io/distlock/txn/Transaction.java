@@ -43,7 +43,7 @@ public interface Transaction {
 
     /**
      * Prepares, decides, and tells the branches. Blocks until the outcome is known, and with {@link Completion#SYNC} until the
-     * branches have acknowledged; each for a bounded time.
+     * branches have acknowledged; each for a bounded time. It does not wait for the rollback of a remote call that returned no vote.
      */
     Outcome commit();
 

@@ -92,7 +92,9 @@ final class ActionRunner {
         if (action instanceof Action.Commit commit && commit.attempt() == 1) {
             return Optional.of(commit.branch());
         }
-        return action instanceof Action.Rollback rollback && rollback.attempt() == 1
+        return action instanceof Action.Rollback rollback
+                        && rollback.attempt() == 1
+                        && !transaction.isUnansweredCall(rollback.branch())
                 ? Optional.of(rollback.branch())
                 : Optional.empty();
     }
@@ -135,6 +137,8 @@ final class ActionRunner {
             collect();
         } else if (action instanceof Action.Announce announce) {
             transaction.announce(announce.outcome());
+        } else if (action instanceof Action.Settle settle) {
+            transaction.settle(settle.outcome());
         } else if (action instanceof Action.Finish finish) {
             phases.end();
             transaction.finish(finish.outcome());
@@ -273,6 +277,15 @@ final class ActionRunner {
     private void rollback(BranchId branch, int attempt) {
         reached(Point.BEFORE_ROLLBACK_OF_BRANCH);
         BranchCalls calls = setup.calls();
+        if (transaction.isUnansweredCall(branch)) {
+            // No warning: the caller has seen the failure, and a service that did prepare reports its own branch.
+            call(
+                    "rollback of ",
+                    branch,
+                    () -> calls.rollbackInBackground(branch),
+                    (done, failure) -> told(branch, failure));
+            return;
+        }
         call(
                 "rollback of ",
                 branch,

@@ -1,8 +1,10 @@
 package io.distlock.txn.engine;
 
 import io.distlock.txn.BranchId;
+import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -13,6 +15,18 @@ import java.util.function.Predicate;
  * <p>Thread-safe.
  */
 public interface AdoptingTransaction extends Transaction {
+
+    /**
+     * As {@link #enlist}, for a call to another service. Unless that service returns a vote, the branch rolls back in the background: only
+     * {@link #completion} waits for it, and the thread that ends the transaction does not.
+     */
+    BranchId enlistCall(String participant);
+
+    /** As {@link #failed}, for a call whose response has a vote that must not count. Its service is available, so the rollback is awaited. */
+    void discarded(BranchId call, Throwable cause);
+
+    /** The outcome, once all branches have ended except those that {@linkplain #enlistCall roll back in the background}. */
+    Optional<Outcome> settledOutcome();
 
     /**
      * The service has answered: its branches take the place of the one by which it was called. A vote to roll back dooms the

@@ -34,6 +34,11 @@ public interface BranchCalls {
 
     CompletionStage<Void> rollback(BranchId branch);
 
+    /** As {@link #rollback}, for a participant that may be unavailable. May fail without a call, to keep threads free for others. */
+    default CompletionStage<Void> rollbackInBackground(BranchId branch) {
+        return rollback(branch);
+    }
+
     /** See {@link io.distlock.txn.spi.TransactionParticipant#obey}. */
     default CompletionStage<Void> obey(BranchId branch, Decision decision) {
         return decision == Decision.COMMIT ? commit(branch) : rollback(branch);

@@ -45,6 +45,7 @@ final class CoordinatorProtocol {
     private boolean localIsOpen;
     private boolean recordStands; // a decision is in the log, and has to be collected
     private boolean fenced;
+    private boolean settled;
     private int decisionAttempts;
     private @Nullable Throwable rollbackCause;
     private @Nullable Throwable doubt;
@@ -100,6 +101,9 @@ final class CoordinatorProtocol {
         /** Tell the caller the outcome. */
         record Announce(Outcome outcome) implements Action {}
 
+        /** Let the caller return: only the rollback of unanswered calls is left. */
+        record Settle(Outcome outcome) implements Action {}
+
         /** Nothing is left to do. */
         record Finish(Outcome outcome) implements Action {}
     }
@@ -127,6 +131,7 @@ final class CoordinatorProtocol {
         private final BranchId id;
         private final boolean onePhase;
         private Progress progress = Progress.OPEN;
+        private boolean unanswered; // a call to a service that has not returned a vote
         private int attempts;
         private int backgroundRetries;
         private @Nullable Throwable lastFailure;
@@ -138,6 +143,10 @@ final class CoordinatorProtocol {
 
         private boolean isUnfinished() {
             return progress == Progress.OPEN || progress == Progress.FAILED || progress == Progress.PREPARED;
+        }
+
+        private boolean delaysCaller() {
+            return isUnfinished() && !unanswered;
         }
 
         private BranchReport report() {
@@ -154,6 +163,11 @@ final class CoordinatorProtocol {
     void enlist(BranchId branch, boolean onePhase) {
         requireActive();
         branches.put(branch, new Branch(branch, onePhase));
+    }
+
+    void enlistCall(BranchId call) {
+        enlist(call, false);
+        branch(call).unanswered = true;
     }
 
     void enlistLocal() {
@@ -215,6 +229,12 @@ final class CoordinatorProtocol {
         if (rollbackOnBranchFailure) {
             setRollbackOnly(failure);
         }
+    }
+
+    /** See {@link AdoptingTransaction#discarded}. */
+    void discarded(BranchId call, Throwable failure) {
+        branch(call).unanswered = false;
+        failed(call, failure);
     }
 
     void setRollbackOnly(Throwable cause) {
@@ -608,10 +628,15 @@ final class CoordinatorProtocol {
 
     private List<Action> finishIfDone() {
         if (branches.values().stream()
-                .anyMatch(branch -> branch.isUnfinished() || branch.progress == Progress.NOTING)) {
+                .anyMatch(branch -> branch.delaysCaller() || branch.progress == Progress.NOTING)) {
             return List.of();
         }
         boolean committed = state == TransactionState.COMMITTING;
+        if (branches.values().stream().anyMatch(Branch::isUnfinished)) {
+            boolean first = !settled;
+            settled = true;
+            return first ? List.of(new Action.Settle(outcome(committed))) : List.of();
+        }
         state = TransactionState.ENDED;
         List<Action> actions = new ArrayList<>();
         if (recordStands && heuristics.isEmpty()) {
@@ -661,14 +686,18 @@ final class CoordinatorProtocol {
                         && (other.progress == Progress.PREPARED || other.progress == Progress.ENDED));
     }
 
+    boolean isUnansweredCall(BranchId branch) {
+        return branch(branch).unanswered;
+    }
+
     List<BranchReport> reports() {
         return branches.values().stream().map(Branch::report).toList();
     }
 
-    /** Reports of branches that have not ended. */
+    /** Reports of the branches that the caller is still waiting for. */
     List<BranchReport> unfinishedReports() {
         return branches.values().stream()
-                .filter(Branch::isUnfinished)
+                .filter(Branch::delaysCaller)
                 .map(Branch::report)
                 .toList();
     }

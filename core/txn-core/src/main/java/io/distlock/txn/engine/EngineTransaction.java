@@ -47,10 +47,11 @@ final class EngineTransaction implements AdoptingTransaction {
     private final Instant since;
     private final AtomicInteger branches = new AtomicInteger();
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
     private volatile @Nullable Future<?> deadline;
     private volatile long endingNanos;
-    private volatile boolean isFinished;
+    private volatile boolean mayReturn;
     private volatile Executor localThread = Runnable::run;
     private @Nullable LocalBranch local; // guarded by the protocol
 
@@ -97,6 +98,15 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public BranchId enlist(String participant) {
+        return enlist(participant, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
+    }
+
+    @Override
+    public BranchId enlistCall(String participant) {
+        return enlist(participant, protocol::enlistCall);
+    }
+
+    private BranchId enlist(String participant, Consumer<BranchId> event) {
         if (!setup.calls().participants().contains(participant)) {
             throw new IllegalArgumentException("Transaction '%s' knows no participant '%s', only %s"
                     .formatted(options.name(), participant, setup.calls().participants()));
@@ -105,7 +115,7 @@ final class EngineTransaction implements AdoptingTransaction {
         synchronized (protocol) {
             requireAlive();
             requireSafe(local, List.of(branch));
-            protocol.enlist(branch, setup.calls().isOnePhase(participant));
+            event.accept(branch);
         }
         return branch;
     }
@@ -145,6 +155,13 @@ final class EngineTransaction implements AdoptingTransaction {
     public void failed(BranchId branch, Throwable cause) {
         synchronized (protocol) {
             protocol.failed(branch, cause);
+        }
+    }
+
+    @Override
+    public void discarded(BranchId call, Throwable cause) {
+        synchronized (protocol) {
+            protocol.discarded(call, cause);
         }
     }
 
@@ -197,6 +214,11 @@ final class EngineTransaction implements AdoptingTransaction {
     @Override
     public CompletionStage<Outcome> completion() {
         return completed.copy();
+    }
+
+    @Override
+    public Optional<Outcome> settledOutcome() {
+        return settled.isDone() ? Optional.of(settled.join()) : Optional.empty();
     }
 
     TransactionReport report() {
@@ -261,6 +283,12 @@ final class EngineTransaction implements AdoptingTransaction {
         }
     }
 
+    boolean isUnansweredCall(BranchId branch) {
+        synchronized (protocol) {
+            return protocol.isUnansweredCall(branch);
+        }
+    }
+
     /** Whether recovery in another process cannot have told the branches the outcome yet, while the incarnation lives. */
     boolean isUndisturbed() {
         return setup.runtime().nanoTime().getAsLong() - endingNanos
@@ -274,6 +302,13 @@ final class EngineTransaction implements AdoptingTransaction {
         }
     }
 
+    /** Only the rollback of unanswered calls is left. */
+    void settle(Outcome outcome) {
+        announce(outcome);
+        settled.complete(outcome);
+        mayReturn = true;
+    }
+
     void finish(Outcome outcome) {
         Future<?> timeout = deadline;
         if (timeout != null) {
@@ -282,7 +317,11 @@ final class EngineTransaction implements AdoptingTransaction {
         announce(outcome);
         setup.listener().completed(this, outcome);
         completed.complete(outcome);
-        isFinished = true;
+        settle(outcome);
+    }
+
+    void whenSettled(Runnable action) {
+        var unused = settled.thenRun(action);
     }
 
     void whenFinished(Consumer<EngineTransaction> action) {
@@ -305,6 +344,9 @@ final class EngineTransaction implements AdoptingTransaction {
         caller.runUntil(waiting);
         if (completed.isDone()) {
             return completed.join();
+        }
+        if (settled.isDone()) {
+            return settled.join();
         }
         if (announced.isDone()) {
             warnOfWhoWasNotReached();
@@ -356,7 +398,7 @@ final class EngineTransaction implements AdoptingTransaction {
         @Override
         public long remainingNanos(long now) {
             // only after the actions of the completion, such as removing the transaction from the open ones
-            if (isFinished || announced.isDone() && options.completion() == Completion.ASYNC) {
+            if (mayReturn || announced.isDone() && options.completion() == Completion.ASYNC) {
                 return 0;
             }
             if (announced.isDone()) {

@@ -24,12 +24,14 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,8 +50,12 @@ public final class ParticipantCalls implements BranchCalls {
 
     private static final Duration PARALLEL_FROM = Duration.ofMillis(2);
 
+    /** For each participant. A service that hangs occupies this many threads, however many calls to it fail. */
+    private static final int BACKGROUND_ROLLBACKS_MAX = 4;
+
     private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>();
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
+    private final Map<String, Semaphore> backgroundRollbacks = new ConcurrentHashMap<>();
     private final ReverseRollbacks reverseRollbacks = new ReverseRollbacks(this::rollbackNow);
     private final ExecutorService threads;
     private final ScheduledExecutorService timer;
@@ -147,6 +153,18 @@ public final class ParticipantCalls implements BranchCalls {
     @Override
     public CompletionStage<Void> rollback(BranchId branch) {
         return needsReverseOrder(branch) ? reverseRollbacks.request(branch) : rollbackNow(branch);
+    }
+
+    @Override
+    public CompletionStage<Void> rollbackInBackground(BranchId branch) {
+        Semaphore permits = backgroundRollbacks.computeIfAbsent(
+                branch.participant(), participant -> new Semaphore(BACKGROUND_ROLLBACKS_MAX));
+        if (!permits.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    new RejectedExecutionException("Participant '%s' has not responded to %d earlier rollbacks"
+                            .formatted(branch.participant(), BACKGROUND_ROLLBACKS_MAX)));
+        }
+        return rollback(branch).whenComplete((done, failure) -> permits.release());
     }
 
     private boolean needsReverseOrder(BranchId branch) {

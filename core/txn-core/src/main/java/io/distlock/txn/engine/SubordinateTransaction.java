@@ -10,10 +10,12 @@ import io.distlock.txn.spi.Vote;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -35,6 +37,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final LongSupplier nanoTime;
     private final long begunNanos;
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
+    private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
 
     private int numbers;
@@ -42,6 +45,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private boolean voted;
     private boolean undone;
     private @Nullable Throwable cause;
+    private volatile @Nullable Outcome settled;
 
     /** How far a branch is. */
     private enum Progress {
@@ -113,6 +117,13 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return next;
     }
 
+    @Override
+    public synchronized BranchId enlistCall(String participant) {
+        BranchId call = enlist(participant);
+        unanswered.add(call);
+        return call;
+    }
+
     /** The branches that this call opened and that have not ended. After a yes vote, they are prepared and in this service. */
     public synchronized List<BranchId> ownBranches() {
         return branches.keySet().stream()
@@ -161,6 +172,12 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     @Override
+    public synchronized void discarded(BranchId call, Throwable why) {
+        unanswered.remove(call);
+        failed(call, why);
+    }
+
+    @Override
     public void answered(BranchId called, List<VotedBranch> votes) {
         List<BranchId> late = new ArrayList<>();
         synchronized (this) {
@@ -205,7 +222,8 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     // -- the end
 
     /**
-     * Prepares what is open, or rolls everything back; nothing is enlisted any more. To be called once. Never exceptional.
+     * Prepares what is open, or rolls everything back; nothing is enlisted any more. To be called once. Never exceptional. The vote does not
+     * wait for the rollback of {@linkplain #enlistCall unanswered calls}.
      *
      * @return the vote for {@link #branch()} first, and if it is not ROLLBACK those that other services opened for it
      */
@@ -243,23 +261,29 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     private CompletionStage<List<VotedBranch>> conclude() {
-        List<BranchId> unfinished = new ArrayList<>();
+        List<BranchId> awaited = new ArrayList<>();
+        List<BranchId> inBackground = new ArrayList<>();
         synchronized (this) {
             doomIfLate();
             if (cause == null) {
                 voted = true;
-                complete(new Outcome.InDoubt(id(), new AwaitingDecision(id())));
+                Outcome outcome = new Outcome.InDoubt(id(), new AwaitingDecision(id()));
+                settled = outcome;
+                completed.complete(outcome);
                 return CompletableFuture.completedFuture(votes());
             }
             undone = true;
             branches.forEach((of, progress) -> {
                 if (progress != Progress.ENDED && calls.participants().contains(of.participant())) {
-                    unfinished.add(of);
+                    (unanswered.contains(of) ? inBackground : awaited).add(of);
                 }
             });
         }
-        return all(unfinished, calls::rollback).thenApply(done -> {
-            complete(new Outcome.RolledBack(id(), rollbackCause()));
+        CompletionStage<Void> background = all(inBackground, calls::rollbackInBackground);
+        return all(awaited, calls::rollback).thenApply(done -> {
+            Outcome outcome = new Outcome.RolledBack(id(), rollbackCause());
+            settled = outcome;
+            background.thenRun(() -> completed.complete(outcome));
             return List.of(new VotedBranch(branch, Vote.ROLLBACK));
         });
     }
@@ -275,10 +299,6 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return votes;
     }
 
-    private void complete(Outcome outcome) {
-        completed.complete(outcome);
-    }
-
     /** Refused, because the service that began the transaction ends it. */
     @Override
     public Outcome commit() {
@@ -291,7 +311,13 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         throw notHere();
     }
 
-    /** Completes when {@link #finish} has: rolled back, or in doubt because the coordinator decides. */
+    /** Present once {@link #finish} has completed: rolled back, or in doubt because the coordinator decides. */
+    @Override
+    public Optional<Outcome> settledOutcome() {
+        return Optional.ofNullable(settled);
+    }
+
+    /** Completes with the {@link #settledOutcome}, after one attempt to roll back each unanswered call. */
     @Override
     public CompletionStage<Outcome> completion() {
         return completed.copy();

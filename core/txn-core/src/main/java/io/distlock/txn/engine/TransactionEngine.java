@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     private final EngineSetup setup;
     private final CollectQueue collected;
     private final Map<TransactionId, EngineTransaction> open = new ConcurrentHashMap<>();
+    // Open transactions that only roll back unanswered calls do not count, so that one unavailable service cannot
+    // make the engine reject all transactions. Their attempts are limited.
+    private final AtomicInteger unsettled = new AtomicInteger();
     private final ThreadLocal<@Nullable Transaction> bound = new ThreadLocal<>();
     // never starts again, so that no incarnation uses a number twice
     private final AtomicLong sequence = new AtomicLong();
@@ -62,10 +66,10 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
         if (closed) {
             throw new IllegalStateException("The transaction coordinator is shut down");
         }
-        if (open.size() >= setup.options().openMax()) {
+        if (unsettled.get() >= setup.options().openMax()) {
             throw new IllegalStateException(
                     "%d transactions are open, which is the maximum; begin fewer, or raise the limit"
-                            .formatted(open.size()));
+                            .formatted(unsettled.get()));
         }
         return setup.log().incarnation().thenApply(incarnation -> begin(incarnation, options));
     }
@@ -74,6 +78,8 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
         TransactionId id = new TransactionId(incarnation.log(), incarnation.id(), sequence.incrementAndGet());
         EngineTransaction transaction = new EngineTransaction(id, options, setup, collected);
         open.put(id, transaction);
+        unsettled.incrementAndGet();
+        transaction.whenSettled(unsettled::decrementAndGet);
         transaction.whenFinished(finished -> open.remove(finished.id()));
         transaction.startDeadline();
         setup.listener().begun(transaction);

@@ -4,7 +4,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.AdoptingTransaction;
 import java.util.List;
 
-/** One call to another service. Ends once, with {@link #answered} or {@link #failed}. Thread-safe. */
+/** One call to another service. Ends once, with {@link #answered}, {@link #failed} or {@link #discarded}. Thread-safe. */
 public final class OutgoingCall {
 
     private final AdoptingTransaction transaction;
@@ -44,8 +44,13 @@ public final class OutgoingCall {
         }
     }
 
-    /** There was no response, or one of an error. The branch is told to roll back. */
+    /** There was no response, or one without a vote. The branch rolls back in the background. */
     public void failed(Throwable cause) {
         transaction.failed(branch, cause);
+    }
+
+    /** The response has a vote that must not count. The branch rolls back. */
+    public void discarded(Throwable cause) {
+        transaction.discarded(branch, cause);
     }
 }

@@ -42,7 +42,7 @@ public final class OutgoingCalls {
             throw new IllegalStateException(
                     "Transaction %s takes no branches of other services".formatted(transaction.id()));
         }
-        BranchId branch = transaction.enlist(RemoteParticipant.nameOf(target));
+        BranchId branch = adopting.enlistCall(RemoteParticipant.nameOf(target));
         Instant now = runtime.wallClock().instant().truncatedTo(ChronoUnit.MILLIS);
         Duration remaining = Duration.ofMillis(Math.max(transaction.remaining().toMillis(), 1));
         String nonce = adopting.isFirstToReach(branch, RemoteParticipant::isService)

@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +61,28 @@ final class SynchronizationList {
 
     /** Tells all, whatever one of them throws; only once. */
     void afterCompletion(int status) {
-        for (Synchronization each : takeForCompletion()) {
+        tell(takeForCompletion(), status);
+    }
+
+    /** Tells only the matching ones, which are not told again. */
+    void afterCompletion(int status, Predicate<Synchronization> filter) {
+        tell(take(filter), status);
+    }
+
+    private synchronized List<Synchronization> take(Predicate<Synchronization> filter) {
+        if (afterTold) {
+            return List.of();
+        }
+        List<Synchronization> taken = Stream.concat(interposed.stream(), ordinary.stream())
+                .filter(filter)
+                .toList();
+        interposed.removeIf(filter);
+        ordinary.removeIf(filter);
+        return taken;
+    }
+
+    private static void tell(List<Synchronization> synchronizations, int status) {
+        for (Synchronization each : synchronizations) {
             try {
                 each.afterCompletion(status);
             } catch (RuntimeException e) {

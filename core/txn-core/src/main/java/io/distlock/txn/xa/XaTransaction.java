@@ -4,6 +4,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import jakarta.transaction.HeuristicMixedException;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -288,6 +290,20 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         status = Status.STATUS_UNKNOWN;
         if (!synchronizations.isEmpty()) {
             transaction.completion().thenAccept(outcome -> context.later(() -> afterCompletion(outcome)));
+        }
+    }
+
+    /**
+     * To be called before {@link #ended}. If only the rollback of unanswered remote calls is left, completes the matching synchronizations
+     * now, on this thread.
+     */
+    public void completeIfSettled(Predicate<Synchronization> filter) {
+        if (transaction instanceof AdoptingTransaction adopting
+                && !transaction.completion().toCompletableFuture().isDone()) {
+            adopting.settledOutcome().map(JtaOutcomes::status).ifPresent(outcome -> {
+                status = outcome;
+                synchronizations.afterCompletion(outcome, filter);
+            });
         }
     }
 

@@ -79,15 +79,19 @@ public final class BranchCall implements OutgoingBranch {
             permit.answered();
         }
         if (status >= REDIRECTION && status < ERROR && status != NOT_MODIFIED) {
-            fail("redirects to another address (%d), which is never followed within a transaction".formatted(status));
+            fail(
+                    answers,
+                    "redirects to another address (%d), which is never followed within a transaction"
+                            .formatted(status));
         } else if (answers.isEmpty()) {
             fail(
+                    answers,
                     ("returned %d without a vote: it rejected the transaction (its log has the reason), or it does not have"
                                     + " distlock.txn.http.enabled=true")
                             .formatted(status));
         } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {
             // its vote would doom the transaction, whose owner has said that it may live without
-            fail("returned %d".formatted(status));
+            fail(answers, "returned %d".formatted(status));
         } else {
             call.answered(answers);
             onEnd.accept(End.ANSWERED);
@@ -107,9 +111,14 @@ public final class BranchCall implements OutgoingBranch {
         }
     }
 
-    private void fail(String what) {
-        call.failed(
-                new RemoteCallException("Service '%s' %s; branch %s".formatted(target.name(), what, call.branch())));
+    private void fail(List<String> answers, String what) {
+        RemoteCallException failure =
+                new RemoteCallException("Service '%s' %s; branch %s".formatted(target.name(), what, call.branch()));
+        if (answers.isEmpty()) {
+            call.failed(failure);
+        } else {
+            call.discarded(failure);
+        }
         onEnd.accept(End.FAILED);
     }
 }

@@ -78,7 +78,7 @@ final class BranchTransaction implements AdoptingTransaction, IncomingCall {
             callbacks.beforeVote();
         }
         answer = branch.finish().toCompletableFuture().join();
-        Outcome outcome = delegate.completion().toCompletableFuture().join();
+        Outcome outcome = delegate.settledOutcome().orElseThrow();
         if (outcome instanceof Outcome.InDoubt) {
             callbacks.voted();
         }
@@ -111,6 +111,21 @@ final class BranchTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public BranchId enlist(String participant) {
         return delegate.enlist(participant);
+    }
+
+    @Override
+    public BranchId enlistCall(String participant) {
+        return delegate.enlistCall(participant);
+    }
+
+    @Override
+    public void discarded(BranchId call, Throwable cause) {
+        delegate.discarded(call, cause);
+    }
+
+    @Override
+    public Optional<Outcome> settledOutcome() {
+        return delegate.settledOutcome();
     }
 
     @Override

@@ -19,9 +19,11 @@ sealed class JtaCompletion implements TransactionSynchronization {
     }
 
     static JtaCompletion of(Synchronization synchronization) {
-        return RESOURCE_MANAGERS.stream().anyMatch(synchronization.getClass().getName()::startsWith)
-                ? new Guard(synchronization)
-                : new JtaCompletion(synchronization);
+        return isOfResourceManager(synchronization) ? new Guard(synchronization) : new JtaCompletion(synchronization);
+    }
+
+    static boolean isOfResourceManager(Synchronization synchronization) {
+        return RESOURCE_MANAGERS.stream().anyMatch(synchronization.getClass().getName()::startsWith);
     }
 
     /** JTA completes before Spring does. */

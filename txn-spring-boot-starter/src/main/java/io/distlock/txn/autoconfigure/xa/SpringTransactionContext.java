@@ -171,8 +171,10 @@ final class SpringTransactionContext implements TransactionContext {
             }
         }
 
+        /** Until its synchronization completes, a Hibernate session that is open in view joins no other transaction and never flushes. */
         @Override
         public void ended() {
+            transaction.completeIfSettled(JtaCompletion::isOfResourceManager);
             transaction.ended();
         }
     }
