@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxOpen Maximum number of open transactions per process. Further transactions are rejected.
  * @param completionTimeout Maximum wait for phase-two acknowledgements. Completion then continues in the background.
  * @param doubtTimeout Maximum wait for an unknown outcome to be resolved.
+ * @param lockWait Maximum wait for a row lock in a transaction that spans services. Each transaction gets a random limit
+ *     between half and all of it.
  * @param shutdownTimeout Grace period for open transactions at shutdown. Recovery completes the rest.
  * @param participants Settings of calls to participants.
  * @param local Settings of local transactions inside of distributed ones.
@@ -30,6 +32,7 @@ public record DistributedTransactionProperties(
         @DefaultValue("10000") int maxOpen,
         @DefaultValue("10s") Duration completionTimeout,
         @DefaultValue("10s") Duration doubtTimeout,
+        @Nullable Duration lockWait,
         @DefaultValue("20s") Duration shutdownTimeout,
         @DefaultValue Participants participants,
         @DefaultValue Local local,
@@ -42,6 +45,12 @@ public record DistributedTransactionProperties(
     public DistributedTransactionProperties {
         TransactionOptions.of("any").withTimeout(timeout); // checks the range
         requirePositive("distlock.txn.max-open", maxOpen);
+        if (lockWait != null
+                && (lockWait.compareTo(Duration.ofMillis(1)) < 0 || lockWait.compareTo(Duration.ofDays(1)) > 0)) {
+            throw new IllegalArgumentException(
+                    "distlock.txn.lock-wait is %s, must be between 1 ms and 1 day. Leave it unset for no limit"
+                            .formatted(lockWait));
+        }
         if (timeout.compareTo(recovery.patience()) >= 0) {
             throw new IllegalArgumentException(
                     "distlock.txn.timeout is %s, must be shorter than distlock.txn.recovery.patience, %s: branches that ask"

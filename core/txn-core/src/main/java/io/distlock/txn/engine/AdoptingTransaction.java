@@ -25,6 +25,9 @@ public interface AdoptingTransaction extends Transaction {
     /** As {@link #failed}, for a call whose response has a vote that must not count. Its service is available, so the rollback is awaited. */
     void discarded(BranchId call, Throwable cause);
 
+    /** Whether the transaction has called another service, or was begun by one. */
+    boolean spansServices();
+
     /** The outcome, once all branches have ended except those that {@linkplain #enlistCall roll back in the background}. */
     Optional<Outcome> settledOutcome();
 

@@ -51,6 +51,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
     private volatile @Nullable Future<?> deadline;
     private volatile long endingNanos;
+    private volatile boolean spansServices;
     private volatile boolean mayReturn;
     private volatile Executor localThread = Runnable::run;
     private @Nullable LocalBranch local; // guarded by the protocol
@@ -98,12 +99,19 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public BranchId enlist(String participant) {
-        return enlist(participant, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
+        return enlist(
+                participant, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
     }
 
     @Override
     public BranchId enlistCall(String participant) {
+        spansServices = true;
         return enlist(participant, protocol::enlistCall);
+    }
+
+    @Override
+    public boolean spansServices() {
+        return spansServices;
     }
 
     private BranchId enlist(String participant, Consumer<BranchId> event) {

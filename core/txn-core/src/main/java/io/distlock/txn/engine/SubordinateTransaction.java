@@ -124,6 +124,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return call;
     }
 
+    @Override
+    public boolean spansServices() {
+        return true;
+    }
+
     /** The branches that this call opened and that have not ended. After a yes vote, they are prepared and in this service. */
     public synchronized List<BranchId> ownBranches() {
         return branches.keySet().stream()

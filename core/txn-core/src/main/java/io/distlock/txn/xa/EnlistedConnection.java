@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -22,7 +23,8 @@ final class EnlistedConnection implements XaBranch.Release {
 
     private final Connection connection;
     private final Consumer<Connection> evict;
-    private final Object owner;
+    private final XaTransaction owner;
+    private final ConnectionLockWait lockWait;
     private final AtomicBoolean isBack = new AtomicBoolean();
     private final ReentrantLock end = new ReentrantLock();
     private volatile UnpooledXaDataSource.@Nullable XaLink link;
@@ -32,12 +34,13 @@ final class EnlistedConnection implements XaBranch.Release {
     /**
      * @param connection of a pool
      * @param evict makes the pool drop a connection
-     * @param owner for messages, as it calls itself
+     * @param owner the transaction in which it works
      */
-    EnlistedConnection(Connection connection, Consumer<Connection> evict, Object owner) {
+    EnlistedConnection(Connection connection, Consumer<Connection> evict, XaTransaction owner) {
         this.connection = connection;
         this.evict = evict;
         this.owner = owner;
+        this.lockWait = new ConnectionLockWait(connection);
     }
 
     Connection connection() {
@@ -164,10 +167,11 @@ final class EnlistedConnection implements XaBranch.Release {
         }
     }
 
-    /** False if it could not be brought back to its mode. */
+    /** False if its commit mode or lock wait timeout could not be restored. */
     private boolean isAsBefore() {
         Boolean before = autoCommits;
         try {
+            lockWait.restore();
             if (before != null && physical().getAutoCommit() != before) {
                 physical().setAutoCommit(before);
             }
@@ -201,6 +205,7 @@ final class EnlistedConnection implements XaBranch.Release {
                 if (arguments == null) {
                     throw managed("rollback");
                 }
+                lockWait.rolledBackToSavepoint();
             }
             case "setAutoCommit" -> {
                 if (arguments != null && Boolean.TRUE.equals(arguments[0])) {
@@ -214,7 +219,10 @@ final class EnlistedConnection implements XaBranch.Release {
             default -> {}
         }
         try {
-            return method.invoke(connection, arguments);
+            Object result = method.invoke(connection, arguments);
+            return result instanceof Statement statement && owner.mayLimitLockWaits()
+                    ? LockWaitStatement.wrap(method.getReturnType(), statement, owner, lockWait)
+                    : result;
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }

@@ -9,10 +9,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connections that take part in the transaction of the thread, as a branch of it, and go back to their pool as soon as the branch allows.
@@ -25,6 +27,9 @@ import javax.sql.DataSource;
  */
 public class EnlistingDataSource implements DataSource {
 
+    private static final org.slf4j.Logger log = LoggerFactory.getLogger(EnlistingDataSource.class);
+
+    private final AtomicBoolean checkedLockWait = new AtomicBoolean();
     private final Supplier<XaParticipant> participant;
     private final DataSource pool;
     private final Supplier<XaTransactionManager> transactions;
@@ -79,6 +84,7 @@ public class EnlistingDataSource implements DataSource {
         boolean done = false;
         boolean broken = true;
         try {
+            checkLockWait(transaction, enlisted.connection());
             if (transaction.isolation().isPresent()) {
                 // before the branch begins; the pool brings it back
                 enlisted.connection()
@@ -104,6 +110,17 @@ public class EnlistingDataSource implements DataSource {
             if (!done) {
                 enlisted.giveBack(broken);
             }
+        }
+    }
+
+    private void checkLockWait(XaTransaction transaction, Connection connection) throws SQLException {
+        if (transaction.hasLockWaitAcrossServices()
+                && checkedLockWait.compareAndSet(false, true)
+                && !ConnectionLockWait.isSupported(connection)) {
+            log.warn(
+                    "distlock.txn.lock-wait has no effect on '{}', because it supports only PostgreSQL, MySQL and MariaDB."
+                            + " Set a lock timeout in that database",
+                    participant().name());
         }
     }
 

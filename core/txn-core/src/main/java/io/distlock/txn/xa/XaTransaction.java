@@ -14,7 +14,9 @@ import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,8 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     private final List<XaBranch> branches = new ArrayList<>(); // guarded by the lock
     private volatile int status = Status.STATUS_ACTIVE;
     private volatile @Nullable Integer isolation;
+    private volatile @Nullable Duration lockWait;
+    private volatile @Nullable Duration lockWaitAcrossServices;
     private volatile TransactionContext.@Nullable Suspended suspended;
 
     XaTransaction(Transaction transaction, TransactionContext context) {
@@ -139,6 +144,32 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     OptionalInt isolation() {
         Integer level = isolation;
         return level == null ? OptionalInt.empty() : OptionalInt.of(level);
+    }
+
+    /** Limits the row lock waits of statements that are created from now on through an {@link EnlistingDataSource}. */
+    public void limitLockWaits(Duration limit) {
+        lockWait = limit;
+    }
+
+    /** As {@link #limitLockWaits}, but only once the transaction spans services. The shorter of both limits applies. */
+    public void limitLockWaitsAcrossServices(Duration limit) {
+        lockWaitAcrossServices = limit;
+    }
+
+    boolean hasLockWaitAcrossServices() {
+        return lockWaitAcrossServices != null;
+    }
+
+    boolean mayLimitLockWaits() {
+        return lockWait != null || hasLockWaitAcrossServices();
+    }
+
+    /** The limit that applies now. */
+    Optional<Duration> lockWait() {
+        boolean spansServices = transaction instanceof AdoptingTransaction adopting && adopting.spansServices();
+        return Stream.concat(
+                        Stream.ofNullable(lockWait), Stream.ofNullable(spansServices ? lockWaitAcrossServices : null))
+                .min(Comparator.naturalOrder());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.Set;
 import org.springframework.beans.factory.BeanFactory;
@@ -83,7 +84,9 @@ public final class DistributedTransactionAdviceAutoConfiguration {
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LocalTransactionProxies localTransactionProxies(
-            Environment environment, ObjectProvider<DecisionCarrier> carriers) {
+            Environment environment,
+            ObjectProvider<DecisionCarrier> carriers,
+            ObjectProvider<DistributedTransactionProperties> properties) {
         boolean enabled =
                 BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true);
         Set<String> excluded = Binder.get(environment)
@@ -91,7 +94,9 @@ public final class DistributedTransactionAdviceAutoConfiguration {
                 .orElse(Set.of());
         return new LocalTransactionProxies(
                 name -> enabled && !excluded.contains(name),
-                SingletonSupplier.of(() -> carriers.orderedStream().toList()));
+                SingletonSupplier.of(() -> carriers.orderedStream().toList()),
+                SingletonSupplier.of(
+                        () -> new LockWaitLimit(properties.getObject().lockWait())));
     }
 
     @Bean

@@ -124,6 +124,11 @@ final class BranchTransaction implements AdoptingTransaction, IncomingCall {
     }
 
     @Override
+    public boolean spansServices() {
+        return delegate.spansServices();
+    }
+
+    @Override
     public Optional<Outcome> settledOutcome() {
         return delegate.settledOutcome();
     }

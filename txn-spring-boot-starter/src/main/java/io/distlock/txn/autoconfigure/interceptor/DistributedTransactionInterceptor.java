@@ -52,6 +52,9 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
                 && info.getTransactionAttribute().rollbackOn(failure)) {
             manager.get().setRollbackOnly(status, failure);
         }
+        if (info != null && info.getTransactionStatus() != null) {
+            manager.get().failed(info.getTransactionStatus(), failure);
+        }
         super.completeTransactionAfterThrowing(info, invocation, failure);
         if (info != null) {
             warnIfCommitted(info, failure);

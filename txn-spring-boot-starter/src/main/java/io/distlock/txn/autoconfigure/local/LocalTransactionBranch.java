@@ -10,6 +10,7 @@ import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -52,6 +53,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     private @Nullable TransactionStatus suspension;
     private @Nullable SuspendedResources suspended;
     private @Nullable Route route;
+    private @Nullable LocalLockWait lockWait;
     private Runnable leave = NOTHING;
     private boolean isBranch;
 
@@ -165,10 +167,22 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
         TransactionStatus begun = local.begin(definition);
         try {
             carriers.forEach(carrier -> marks.put(carrier, carrier.begun(local.dataSource())));
+            limitLockWaits();
             return begun;
         } catch (RuntimeException e) {
             local.end(begun, false);
             throw e;
+        }
+    }
+
+    /** Only a local transaction that can record the decision may be combined with remote calls. */
+    private void limitLockWaits() {
+        Optional<Duration> limit =
+                manager.lockWait().get().of(distributed.transaction().id());
+        if (limit.isPresent()
+                && distributed.isCoordinated()
+                && canCarryDecisionsOf(distributed.engine().log())) {
+            lockWait = new LocalLockWait(manager.dataSource(), distributed.transaction(), limit.get());
         }
     }
 
@@ -270,13 +284,29 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     @Override
     public void flush() {
         if (real != null && isBranch) {
-            real.flush();
+            try {
+                real.flush();
+            } catch (RuntimeException e) {
+                failed(e);
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        if (lockWait != null) {
+            lockWait.explain(failure);
         }
     }
 
     /** What was only read in ends here. */
     @Override
     public void ending() {
+        if (lockWait != null) {
+            lockWait.restore();
+            lockWait = null;
+        }
         if (real != null && !isBranch) {
             rollback();
             real = null;

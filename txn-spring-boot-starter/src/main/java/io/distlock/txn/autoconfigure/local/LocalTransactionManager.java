@@ -1,7 +1,9 @@
 package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.BeansException;
@@ -22,6 +24,7 @@ record LocalTransactionManager(
         PlatformTransactionManager delegate,
         DataSource dataSource,
         JoinedWorkLimit limit,
+        Supplier<LockWaitLimit> lockWait,
         StrictMode strict) {
 
     private static final String PROPERTY = "dataSource";

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,16 +30,20 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
 
     private final Predicate<String> included;
     private final Supplier<List<DecisionCarrier>> carriers;
+    private final Supplier<LockWaitLimit> lockWait;
     private final Map<DataSource, JoinedWorkLimit> limits = new ConcurrentHashMap<>();
     private volatile StrictMode strict = new StrictMode(false);
 
     /**
      * @param included whether the manager of this bean name may join
      * @param carriers asked for when the first transaction joins
+     * @param lockWait likewise
      */
-    public LocalTransactionProxies(Predicate<String> included, Supplier<List<DecisionCarrier>> carriers) {
+    public LocalTransactionProxies(
+            Predicate<String> included, Supplier<List<DecisionCarrier>> carriers, Supplier<LockWaitLimit> lockWait) {
         this.included = included;
         this.carriers = carriers;
+        this.lockWait = lockWait;
     }
 
     /** The database of a manager, as that of JDBC and that of JPA tell it; empty if it has none. */
@@ -74,7 +79,8 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                     log.debug("Transactions of '{}' join distributed transactions", beanName);
                     ProxyFactory proxy = new ProxyFactory(manager);
                     proxy.addAdvice(new LocalJoinInterceptor(
-                            new LocalTransactionManager(beanName, manager, dataSource, limitOf(dataSource), strict),
+                            new LocalTransactionManager(
+                                    beanName, manager, dataSource, limitOf(dataSource), lockWait, strict),
                             carriers));
                     return proxy.getProxy(manager.getClass().getClassLoader());
                 })

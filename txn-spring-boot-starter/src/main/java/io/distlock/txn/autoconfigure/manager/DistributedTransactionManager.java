@@ -15,6 +15,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.SmartTransactionObject;
@@ -79,6 +80,13 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     public void setRollbackOnly(DefaultTransactionStatus status, Throwable cause) {
         if (status.hasTransaction() && !status.isCompleted()) {
             transaction(status).current().transaction().setRollbackOnly(cause);
+        }
+    }
+
+    /** Passes the exception of the method that began a transaction to its resources, before the transaction ends. */
+    public void failed(TransactionStatus status, Throwable failure) {
+        if (status instanceof DefaultTransactionStatus own && own.isNewTransaction() && !own.isCompleted()) {
+            transaction(own).current().joined().forEach(resource -> resource.failed(failure));
         }
     }
 

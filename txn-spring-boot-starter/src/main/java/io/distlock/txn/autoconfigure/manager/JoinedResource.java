@@ -22,6 +22,9 @@ public interface JoinedResource {
         return false;
     }
 
+    /** The method that began the transaction has thrown this, which the resource may explain in the log. */
+    default void failed(Throwable failure) {}
+
     /** The transaction is about to commit, if nothing speaks against it; {@link #ending} follows. */
     default void beforeCompletion() {}
 

@@ -111,6 +111,7 @@ public final class SpringTransactionCoordinator implements TransactionCoordinato
     }
 
     private void rollback(TransactionStatus status, Throwable cause) {
+        manager.failed(status, cause);
         try {
             manager.rollback(status);
         } catch (TransactionException e) {

@@ -88,7 +88,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
         super.prepareSynchronization(status, definition);
         if (TransactionSynchronizationManager.getResource(SuspendedCall.class) instanceof SuspendedCall suspended) {
-            suspended.guard(status, definition);
+            suspended.guard(status, definition, transactions);
         }
         OutermostMethod.enter(
                 status,
@@ -185,11 +185,12 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         }
 
         /** Acts for the method that suspended the call, and not for those that it calls. */
-        void guard(DefaultTransactionStatus status, TransactionDefinition definition) {
+        void guard(
+                DefaultTransactionStatus status, TransactionDefinition definition, XaTransactionManager transactions) {
             if (!guarded && !(definition instanceof FenceTransactionDefinition)) {
                 earlier.suspendedBy(name(definition));
                 if (status.isNewTransaction()) {
-                    LockWaitLimit.requireFor(current());
+                    transactions.of(current().transaction()).limitLockWaits(SiblingGuard.LOCK_WAIT);
                 }
             }
             guarded = true;

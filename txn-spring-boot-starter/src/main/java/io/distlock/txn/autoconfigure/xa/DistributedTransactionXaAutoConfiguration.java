@@ -9,6 +9,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import io.distlock.txn.xa.XaUserTransaction;
@@ -49,7 +50,7 @@ public final class DistributedTransactionXaAutoConfiguration {
     XaTransactionManager jtaTransactionManagerOfEngines(
             TransactionEngines engines, DistributedTransactionProperties properties) {
         return new XaTransactionManager(
-                new SpringTransactionContext(engines),
+                new SpringTransactionContext(engines, new LockWaitLimit(properties.lockWait())),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 

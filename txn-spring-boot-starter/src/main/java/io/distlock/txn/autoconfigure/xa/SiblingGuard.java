@@ -7,6 +7,7 @@ import io.distlock.txn.xa.XaParticipant;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * row locks, and on some servers its connection, until this one has ended. Confined to the thread of the call.
  */
 final class SiblingGuard implements JoinedResource {
+
+    /** For work that may wait for earlier work of the same request. InnoDB checks once a second, so the wait ends within five. */
+    static final Duration LOCK_WAIT = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(SiblingGuard.class);
 

@@ -6,6 +6,7 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.PersistenceContexts;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.spi.DecisionLog;
@@ -29,9 +30,11 @@ final class SpringTransactionContext implements TransactionContext {
             .allMatch(type -> ClassUtils.isPresent(type, SpringTransactionContext.class.getClassLoader()));
 
     private final TransactionEngines engines;
+    private final LockWaitLimit lockWait;
 
-    SpringTransactionContext(TransactionEngines engines) {
+    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait) {
         this.engines = engines;
+        this.lockWait = lockWait;
     }
 
     @Override
@@ -52,6 +55,7 @@ final class SpringTransactionContext implements TransactionContext {
     /** What flushes to a resource that joined comes before its vote, and what waits for the outcome comes after it. */
     @Override
     public void seen(XaTransaction transaction) {
+        lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
                 .ifPresent(managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction)));
     }

@@ -29,6 +29,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
 
     private final XADataSource database;
     private final HikariDataSource pool;
+    private final Supplier<XaTransactionManager> transactions;
     private final XaResources resources;
     private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
     private final AtomicReference<@Nullable XaParticipant> participant;
@@ -53,6 +54,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         super(() -> named(participant.get()), pool, transactions, pool::evictConnection, carriesDecisions);
         this.database = database;
         this.pool = pool;
+        this.transactions = transactions;
         this.resources = resources;
         this.participant = participant;
     }
@@ -60,14 +62,11 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     @Override
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
-        if (current != null && !ThreadTransaction.isEnding(current.transaction())) {
-            if (current.transaction() instanceof IncomingCall call && !call.isFirst()) {
-                guardAgainstSiblings(current, call);
-            }
-            LockWaitLimit limit = LockWaitLimit.of(current).orElse(null);
-            if (limit != null && limit.isNew(this)) {
-                limit.applyTo(super.getConnection());
-            }
+        if (current != null
+                && current.transaction() instanceof IncomingCall call
+                && !ThreadTransaction.isEnding(call)
+                && !call.isFirst()) {
+            guardAgainstSiblings(current, call);
         }
         return super.getConnection();
     }
@@ -82,7 +81,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
                         call.id(),
                         participant().name());
             }
-            LockWaitLimit.requireFor(current);
+            transactions.get().of(call).limitLockWaits(SiblingGuard.LOCK_WAIT);
         }
     }
 

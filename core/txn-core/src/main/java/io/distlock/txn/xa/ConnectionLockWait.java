@@ -1,0 +1,149 @@
+package io.distlock.txn.xa;
+
+import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.Transaction;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shortens the row lock waits of one connection for one transaction, on PostgreSQL, MySQL and MariaDB. It never lengthens them, and takes
+ * no snapshot. As thread-safe as the connection.
+ */
+public final class ConnectionLockWait {
+
+    private static final Logger log = LoggerFactory.getLogger(ConnectionLockWait.class);
+
+    private static final int CAUSES_MAX = 20;
+
+    private final Connection connection;
+    private volatile @Nullable Duration applied;
+    private volatile @Nullable Long secondsToRestore;
+
+    /** @param connection in a transaction, or about to begin one with its next statement */
+    public ConnectionLockWait(Connection connection) {
+        this.connection = connection;
+    }
+
+    static boolean isSupported(Connection connection) throws SQLException {
+        return isPostgres(connection) || isMySql(connection);
+    }
+
+    /** Sends nothing if the same or a shorter limit has been applied. Does nothing on other databases. */
+    public void limit(Duration limit) throws SQLException {
+        Duration current = applied;
+        if (current != null && current.compareTo(limit) <= 0) {
+            return;
+        }
+        if (isPostgres(connection)) {
+            limitPostgres(limit);
+        } else if (isMySql(connection)) {
+            limitMySql(limit);
+        }
+        applied = limit;
+    }
+
+    /** Unlike a SELECT of set_config, SHOW and SET leave the snapshot and the isolation level to the application. */
+    private void limitPostgres(Duration limit) throws SQLException {
+        Duration own = parse(query("SHOW lock_timeout"));
+        if (own.isZero() || own.compareTo(limit) > 0) {
+            execute("SET LOCAL lock_timeout = " + Math.max(1, limit.toMillis()));
+        }
+    }
+
+    private void limitMySql(Duration limit) throws SQLException {
+        long seconds = Math.max(1, Math.round(limit.toMillis() / 1000.0));
+        long own = Long.parseLong(query("SELECT @@SESSION.innodb_lock_wait_timeout"));
+        if (own > seconds) {
+            if (secondsToRestore == null) {
+                secondsToRestore = own;
+            }
+            execute("SET SESSION innodb_lock_wait_timeout = " + seconds);
+        }
+    }
+
+    /** PostgreSQL undoes the limit with the work after a savepoint. */
+    void rolledBackToSavepoint() {
+        applied = null;
+    }
+
+    /**
+     * Restores the session before the connection returns to its pool. PostgreSQL does that itself when the transaction ends.
+     *
+     * @throws SQLException if the connection must not be used again
+     */
+    public void restore() throws SQLException {
+        Long seconds = secondsToRestore;
+        if (seconds != null) {
+            secondsToRestore = null;
+            execute("SET SESSION innodb_lock_wait_timeout = " + seconds);
+        }
+    }
+
+    /**
+     * Logs the likely cause if work failed because the limit expired.
+     *
+     * @param elapsed how long the work ran, which tells the limit from {@code NOWAIT}
+     */
+    public static void explain(Transaction transaction, Duration limit, Duration elapsed, Throwable failure) {
+        if (elapsed.compareTo(limit.dividedBy(2)) >= 0 && isLockTimeout(failure)) {
+            log.warn(
+                    "Transaction {} timed out waiting for a row lock; its limit is {} ms. The likely cause is a deadlock across services,"
+                            + " which no database detects. Call services and update rows in the same order in all transactions."
+                            + " If the row is only contended, raise distlock.txn.lock-wait",
+                    transaction.id(),
+                    limit.toMillis());
+        }
+    }
+
+    private static boolean isLockTimeout(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof SQLException sql && SqlFailure.of(sql) == SqlFailure.LOCK_TIMEOUT) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
+    }
+
+    /** SHOW uses the largest unit that gives a whole number, and none for zero. */
+    private static Duration parse(String shown) {
+        long amount = Long.parseLong(shown.replaceAll("\\D", ""));
+        return switch (shown.replaceAll("\\d", "")) {
+            case "s" -> Duration.ofSeconds(amount);
+            case "min" -> Duration.ofMinutes(amount);
+            case "h" -> Duration.ofHours(amount);
+            case "d" -> Duration.ofDays(amount);
+            default -> Duration.ofMillis(amount);
+        };
+    }
+
+    private static boolean isPostgres(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+    }
+
+    private static boolean isMySql(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return product.equals("MySQL") || product.equals("MariaDB");
+    }
+
+    private String query(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return row.getString(1);
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}
