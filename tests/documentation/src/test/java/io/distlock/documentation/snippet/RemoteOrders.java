@@ -3,6 +3,7 @@ package io.distlock.documentation.snippet;
 import io.distlock.txn.DistributedTransaction;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 
 @Service
@@ -17,6 +18,7 @@ class RemoteOrders {
     }
 
     @DistributedTransaction
+    @Transactional
     public void place(String sku) {
         stock.post().uri("/stock/{sku}/take", sku).retrieve().toBodilessEntity();
         jdbc.update("INSERT INTO orders (sku) VALUES (?)", sku);

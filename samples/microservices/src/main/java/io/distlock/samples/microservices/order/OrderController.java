@@ -5,6 +5,7 @@ import io.distlock.txn.DistributedTransaction;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -25,6 +26,7 @@ class OrderController {
 
     @PostMapping("/orders")
     @DistributedTransaction
+    @Transactional
     public void place(@RequestBody Order order) {
         jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")
                 .params(order.id(), order.customer(), order.item(), order.quantity(), order.amount())
