@@ -57,6 +57,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- only for package jdbc; the lock and transaction cores bring it -->
+      <groupId>io.distlock</groupId>
+      <artifactId>distlock-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-jdbc</artifactId>
       <optional>true</optional>

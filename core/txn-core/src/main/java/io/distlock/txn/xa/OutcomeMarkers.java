@@ -1,106 +1,113 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.spi.BranchStatus;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Collections;
-import java.util.Objects;
-import java.util.Set;
-import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 
 /**
  * Evidence of how an XA branch ended, which the database itself forgets: a CONFIRMED row in {@code distlock_txn_branch} that is written
- * inside the branch. Markers are read in the participant's own sessions, because the pool may be exhausted by calls that wait for this
- * result. Thread-safe; all methods block.
+ * inside the branch. All statements qualify the table, so a marker is read where it was written, whichever schema its call selected.
+ * Markers are read in the participant's own sessions, because the pool may be exhausted by calls that wait for this result. Thread-safe;
+ * all methods block.
  */
 public final class OutcomeMarkers {
+
+    private static final String TABLE = "distlock_txn_branch";
 
     /** Branch 0 is below no call, so a phase-two command never reads, and waits for, a prepared marker. */
     private static final String INSERT =
             """
-            INSERT INTO distlock_txn_branch (transaction_id, branch, participant, state, arguments, created_at, updated_at)
-            VALUES (?, '0', ?, 'CONFIRMED', '', %1$s, %1$s)""";
+            INSERT INTO %1$s (transaction_id, branch, participant, state, arguments, created_at, updated_at)
+            VALUES (?, '0', ?, 'CONFIRMED', '', %2$s, %2$s)""";
 
-    private static final String ROW =
-            " FROM distlock_txn_branch WHERE transaction_id = ? AND branch = '0' AND participant = ?";
+    private static final String ROW = " WHERE transaction_id = ? AND branch = '0' AND participant = ?";
     private static final int TIMEOUT_SECONDS = 5;
 
     private final EnlistingDataSource dataSource;
     private final boolean createsTable;
-    private final Set<XaSource.Session> located =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
-    private volatile @Nullable Location location;
-    private volatile boolean hasTable;
+
+    /** Qualified names, by the location of the calls that use them. */
+    private final Map<DatabaseLocation, String> tables = new ConcurrentHashMap<>();
 
     public OutcomeMarkers(EnlistingDataSource dataSource, boolean createsTable) {
         this.dataSource = dataSource;
         this.createsTable = createsTable;
     }
 
-    /** Writes the marker of a call in this thread's transaction; false if the table is not available. */
-    public boolean write(BranchId call) throws Exception {
-        if (location == null) {
-            try (Connection connection = dataSource.getConnection()) {
-                location = new Location(connection.getCatalog(), connection.getSchema());
-            }
-        }
-        if (!hasTable
-                && !dataSource.participant().sessions().inSession(session -> prepareTable(connection(session), call))) {
-            return false;
-        }
-        hasTable = true;
+    /** Writes the marker of a call in this thread's transaction; empty if no table is available. */
+    public Optional<Marker> write(BranchId call) throws Exception {
         try (Connection connection = dataSource.getConnection()) {
-            return update(connection, INSERT.formatted(SqlDialect.of(connection).now()), call);
-        }
-    }
-
-    /** Whether the branch committed. Meaningful only after its XID is no longer listed. */
-    public boolean exists(BranchId call) throws Exception {
-        return dataSource.participant().sessions().inSession(session -> exists(connection(session), call));
-    }
-
-    public void delete(BranchId call) throws Exception {
-        dataSource.participant().sessions().inSession(session -> update(connection(session), "DELETE" + ROW, call));
-    }
-
-    private boolean prepareTable(Connection connection, BranchId call) throws SQLException {
-        String platform;
-        try {
-            platform = SqlDialect.of(connection).platform();
+            SqlDialect dialect = SqlDialect.of(connection);
+            DatabaseLocation location = DatabaseLocation.of(connection, TABLE);
+            String table = tables.get(location);
+            if (table == null) {
+                table = inSession(session -> findTable(session, location, call)).orElse(null);
+                if (table == null) {
+                    return Optional.empty();
+                }
+                tables.put(location, table);
+            }
+            update(connection, INSERT.formatted(table, dialect.now()), call);
+            return Optional.of(new Marker(call, location, table));
         } catch (UnsupportedDatabaseException e) {
-            return false;
+            return Optional.empty();
         }
+    }
+
+    /** Prefers the table of the call's schema, then that of the default schema. Otherwise creates the first, if that is enabled. */
+    private Optional<String> findTable(Connection session, DatabaseLocation ofCall, BranchId call) throws SQLException {
+        Optional<String> own = ofCall.qualify(TABLE, session);
+        if (own.isPresent() && isReadable(session, own.get(), call)) {
+            return own;
+        }
+        Optional<String> shared = DatabaseLocation.of(session, TABLE).qualify(TABLE, session);
+        if (shared.isPresent() && !shared.equals(own) && isReadable(session, shared.get(), call)) {
+            return shared;
+        }
+        if (!createsTable || own.isEmpty()) {
+            return Optional.empty();
+        }
+        String path = "/io/distlock/txn/branch-%s.sql"
+                .formatted(SqlDialect.of(session).platform());
+        SqlScript.of(SqlScript.read(OutcomeMarkers.class, path)
+                        .replaceAll("\\b" + TABLE + "\\b", Matcher.quoteReplacement(own.get())))
+                .run(session);
+        return own;
+    }
+
+    private static boolean isReadable(Connection session, String table, BranchId call) throws SQLException {
         try {
-            exists(connection, call);
+            exists(session, table, call);
             return true;
         } catch (SQLException e) {
-            if (!String.valueOf(e.getSQLState()).startsWith("42")) { // neither a missing table nor a missing privilege
-                throw e;
+            if (String.valueOf(e.getSQLState()).startsWith("42")) { // a missing table or privilege
+                return false;
             }
+            throw e;
         }
-        if (createsTable) {
-            SqlScript.of(SqlScript.read(OutcomeMarkers.class, "/io/distlock/txn/branch-%s.sql".formatted(platform)))
-                    .run(connection);
-        }
-        return createsTable;
     }
 
-    private static boolean exists(Connection connection, BranchId call) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("SELECT 1" + ROW);
+    private static boolean exists(Connection connection, String table, BranchId call) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("SELECT 1 FROM " + table + ROW);
                 ResultSet row = bind(select, call).executeQuery()) {
             return row.next();
         }
     }
 
-    private static boolean update(Connection connection, String sql, BranchId call) throws SQLException {
+    private static int update(Connection connection, String sql, BranchId call) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(sql)) {
-            return bind(update, call).executeUpdate() > 0;
+            return bind(update, call).executeUpdate();
         }
     }
 
@@ -111,20 +118,46 @@ public final class OutcomeMarkers {
         return statement;
     }
 
-    /** The pool may select a schema that the participant's sessions do not have by default. */
-    private Connection connection(XaSource.Session session) throws SQLException {
-        Connection connection = ((XaSource.JdbcSession) session).connection();
-        Location pooled = Objects.requireNonNull(location);
-        if (located.add(session)) {
-            if (pooled.catalog() != null) {
-                connection.setCatalog(pooled.catalog());
-            }
-            if (pooled.schema() != null && !pooled.schema().equals(connection.getSchema())) {
-                connection.setSchema(pooled.schema());
-            }
-        }
-        return connection;
+    private <T> T inSession(SessionQuery<T> query) throws Exception {
+        return dataSource
+                .participant()
+                .sessions()
+                .inSession(session -> query.run(((XaSource.JdbcSession) session).connection()));
     }
 
-    private record Location(@Nullable String catalog, @Nullable String schema) {}
+    private interface SessionQuery<T> {
+
+        T run(Connection session) throws SQLException;
+    }
+
+    /** The marker of one call. */
+    public final class Marker {
+
+        private final BranchId call;
+        private final DatabaseLocation location;
+        private final String table;
+
+        private Marker(BranchId call, DatabaseLocation location, String table) {
+            this.call = call;
+            this.location = location;
+            this.table = table;
+        }
+
+        /**
+         * Returns how the branch ended, which is meaningful only after its XID is no longer listed. A missing marker is a rollback only in
+         * the database where it was written; elsewhere the outcome is unknown.
+         */
+        public BranchStatus outcome() throws Exception {
+            return inSession(session -> {
+                if (exists(session, table, call)) {
+                    return BranchStatus.COMMITTED;
+                }
+                return location.isReachableFrom(session) ? BranchStatus.ROLLED_BACK : BranchStatus.UNKNOWN;
+            });
+        }
+
+        public void delete() throws Exception {
+            inSession(session -> update(session, "DELETE FROM " + table + ROW, call));
+        }
+    }
 }

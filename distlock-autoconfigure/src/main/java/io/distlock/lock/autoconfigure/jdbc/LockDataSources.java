@@ -102,7 +102,7 @@ final class LockDataSources {
         if (kind == DataSourceKind.FIXED) {
             return new Opened(found, () -> {});
         }
-        DefaultRouteDataSource defaultRoute = new DefaultRouteDataSource(found);
+        DefaultRouteDataSource defaultRoute = new DefaultRouteDataSource(found, "distlock_lock");
         return new Opened(defaultRoute, defaultRoute::close);
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.jdbc.DatabaseLocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -19,12 +20,13 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Obtains connections on threads that have no thread-local state of the application, so that a router always selects its default target.
- * Rejects connections once that target has changed. Thread-safe.
+ * Rejects connections once the {@link DatabaseLocation} of that target has changed. Thread-safe.
  */
 public final class DefaultRouteDataSource extends AbstractDataSource implements AutoCloseable {
 
     private final DataSource target;
-    private final AtomicReference<@Nullable String> database = new AtomicReference<>();
+    private final @Nullable String table;
+    private final AtomicReference<@Nullable DatabaseLocation> database = new AtomicReference<>();
 
     /** Has one thread for each caller that is waiting for a connection. */
     private final ExecutorService threads = Executors.newCachedThreadPool(DefaultRouteDataSource::isolatedThread);
@@ -32,8 +34,14 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
     private final Function<Connection, Optional<String>> identify;
     private volatile @Nullable String identity;
 
+    /** Creates a data source that stays in the current schema of its first connection. */
     public DefaultRouteDataSource(DataSource target) {
-        this(target, connection -> Optional.empty());
+        this(target, null, connection -> Optional.empty());
+    }
+
+    /** Creates a data source whose connections all find the same table. */
+    public DefaultRouteDataSource(DataSource target, String table) {
+        this(target, table, connection -> Optional.empty());
     }
 
     /**
@@ -41,8 +49,10 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
      *
      * @param identify reads a value that only this database and its replicas contain; empty if there is none yet
      */
-    public DefaultRouteDataSource(DataSource target, Function<Connection, Optional<String>> identify) {
+    public DefaultRouteDataSource(
+            DataSource target, @Nullable String table, Function<Connection, Optional<String>> identify) {
         this.target = target;
+        this.table = table;
         this.identify = identify;
     }
 
@@ -89,8 +99,12 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
 
     /** Rejects a connection to another database than the first one. Makes a lazy connection select its target. */
     private void requireSameDatabase(Connection connection) throws SQLException {
-        String actual = address(connection.getMetaData().getURL());
-        String expected = database.compareAndExchange(null, actual);
+        DatabaseLocation actual =
+                table == null ? DatabaseLocation.of(connection) : DatabaseLocation.of(connection, table);
+        if (!connection.getAutoCommit()) {
+            connection.rollback();
+        }
+        DatabaseLocation expected = database.compareAndExchange(null, actual);
         if (expected == null || expected.equals(actual)) {
             if (identity == null) {
                 identify.apply(connection).ifPresent(found -> identity = found);
@@ -102,14 +116,6 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
         } else {
             throw new SQLException("The DataSource connected to %s, but distlock uses %s".formatted(actual, expected));
         }
-    }
-
-    /** Removes the parts of a URL that may contain credentials. */
-    public static String address(@Nullable String url) {
-        return String.valueOf(url)
-                .split("[?;]", 2)[0]
-                .replaceFirst("//[^/]*@", "//")
-                .replaceAll("(?i)password=[^,)]*", "");
     }
 
     private void connect(CompletableFuture<Connection> result) {

@@ -88,7 +88,8 @@ final class LogDataSources implements AutoCloseable {
         DatabaseInitializers.run(beans);
         DataSource dataSource = unwrap(choice.get(name));
         if (kind.isVariable()) {
-            pinned.computeIfAbsent(dataSource, target -> new DefaultRouteDataSource(target, this::readLogId));
+            pinned.computeIfAbsent(
+                    dataSource, target -> new DefaultRouteDataSource(target, tablePrefix + "log", this::readLogId));
         }
         return dataSource;
     }

@@ -1,10 +1,11 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.jdbc.DatabaseLocation;
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -70,13 +71,18 @@ final class Route {
         return Optional.ofNullable(first);
     }
 
-    /** Whether another target connects to the database of the transaction's connection. Borrows one of its connections. */
+    /**
+     * Whether the transaction's connection can replace one of another target. Besides the location, this requires the same user, because
+     * routes can differ only in their privileges or row-level security. Borrows a connection of the other target.
+     */
     boolean hasSameDatabase(DataSource other) {
         Connection bound = DataSourceUtils.getConnection(dataSource);
         try {
-            Database expected = Database.of(bound);
+            DatabaseLocation location = DatabaseLocation.of(bound);
+            String user = bound.getMetaData().getUserName();
             try (Connection connection = other.getConnection()) {
-                return Database.of(connection).equals(expected);
+                return DatabaseLocation.of(connection).equals(location)
+                        && Objects.equals(connection.getMetaData().getUserName(), user);
             }
         } catch (SQLException e) {
             throw new CannotCreateTransactionException(
@@ -120,15 +126,5 @@ final class Route {
                 ? Optional.ofNullable(ReflectionUtils.findMethod(ClassUtils.resolveClassName(router, loader), method))
                         .filter(Method::trySetAccessible)
                 : Optional.empty();
-    }
-
-    private record Database(
-            @Nullable String url, @Nullable String user, @Nullable String catalog, @Nullable String schema) {
-
-        static Database of(Connection connection) throws SQLException {
-            DatabaseMetaData metaData = connection.getMetaData();
-            return new Database(
-                    metaData.getURL(), metaData.getUserName(), connection.getCatalog(), connection.getSchema());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.txn.messaging.LocalMessages;
 import io.distlock.txn.messaging.StoredMessage;
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -46,7 +48,16 @@ final class LocalOutbox {
                     .filter(Completion.class::isInstance)
                     .map(Completion.class::cast)
                     .findFirst();
-            return (known.isPresent() ? known.get() : begin()).add(serializer);
+            if (known.isEmpty()) {
+                return begin().add(serializer);
+            }
+            // The transaction can have selected another schema since its last message.
+            DatabaseLocation location =
+                    MessageDatabase.locationOf(known.get().holder.getConnection());
+            if (!database.isAt(location)) {
+                throw storedElsewhere(List.of(location));
+            }
+            return known.get().add(serializer);
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("The message cannot be stored: " + e.getMessage(), e);
         }
@@ -64,13 +75,13 @@ final class LocalOutbox {
 
     /** Compares locations instead of beans, because the transaction may reach the database through a router or proxy. */
     private ConnectionHolder transactionInDatabase() throws SQLException {
-        List<String> elsewhere = new ArrayList<>();
+        List<DatabaseLocation> elsewhere = new ArrayList<>();
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof ConnectionHolder holder
                     && holder.getConnectionHandle() != null
                     && !holder.getConnection().getAutoCommit()) {
-                String location = MessageDatabase.locationOf(holder.getConnection());
+                DatabaseLocation location = MessageDatabase.locationOf(holder.getConnection());
                 if (database.isAt(location)) {
                     return holder;
                 }
@@ -83,10 +94,16 @@ final class LocalOutbox {
                             + " Send before the commit, in a transaction of DataSource '%s'"
                                     .formatted(database.name()));
         }
-        throw new IllegalStateException(
+        throw storedElsewhere(elsewhere);
+    }
+
+    private IllegalStateException storedElsewhere(List<DatabaseLocation> locations) throws SQLException {
+        return new IllegalStateException(
                 ("The local transaction works in %s, but messages are stored in %s, so they cannot commit together. Set"
                                 + " distlock.txn.messages.data-source to this database, or use distlock.txn.xa.enabled=true for several")
-                        .formatted(String.join(" and ", elsewhere), database.location()));
+                        .formatted(
+                                locations.stream().map(String::valueOf).collect(Collectors.joining(" and ")),
+                                database.location()));
     }
 
     /** Starts the delivery after the commit. Confined to the thread of its transaction. */

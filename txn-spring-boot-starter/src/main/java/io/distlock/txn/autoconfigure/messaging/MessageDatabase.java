@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
@@ -30,6 +31,7 @@ final class MessageDatabase implements AutoCloseable {
 
     private static final Log logger = LogFactory.getLog(MessageDatabase.class);
     private static final String PROPERTY = "distlock.txn.messages.data-source";
+    private static final String TABLE = "distlock_txn_branch";
 
     private final String name;
     private final DataSource application;
@@ -37,7 +39,7 @@ final class MessageDatabase implements AutoCloseable {
     private final DefaultRouteDataSource shared;
     private final Duration timeout;
     private final ConfigurableListableBeanFactory beans;
-    private volatile @Nullable String location;
+    private volatile @Nullable DatabaseLocation location;
 
     MessageDatabase(
             TransactionalMessagesProperties properties,
@@ -56,7 +58,7 @@ final class MessageDatabase implements AutoCloseable {
         this.reserved = kind.isVariable()
                 ? Optional.empty()
                 : ReservedPool.like(application, "distlock-txn-messages", properties.connections(), timeout);
-        this.shared = new DefaultRouteDataSource(application);
+        this.shared = new DefaultRouteDataSource(application, TABLE);
         if (reserved.isEmpty()) {
             strict.report(
                     logger,
@@ -86,14 +88,14 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     /** Whether a row that is written at this {@linkplain #locationOf location} would be found by a relay. */
-    boolean isAt(String other) throws SQLException {
+    boolean isAt(DatabaseLocation other) throws SQLException {
         return other.equals(location) || other.equals(location());
     }
 
     /** Reads the location again, because a failover can change it. */
-    String location() throws SQLException {
+    DatabaseLocation location() throws SQLException {
         try (Connection connection = own().getConnection()) {
-            String current = locationOf(connection);
+            DatabaseLocation current = locationOf(connection);
             location = current;
             return current;
         }
@@ -109,10 +111,9 @@ final class MessageDatabase implements AutoCloseable {
         return reserved.map(ReservedPool::dataSource).orElse(shared);
     }
 
-    /** The server, database and schema of a connection. Omits the URL's credentials and parameters. */
-    static String locationOf(Connection connection) throws SQLException {
-        String url = DefaultRouteDataSource.address(connection.getMetaData().getURL());
-        return "%s (catalog %s, schema %s)".formatted(url, connection.getCatalog(), connection.getSchema());
+    /** Returns where a connection would store messages. */
+    static DatabaseLocation locationOf(Connection connection) throws SQLException {
+        return DatabaseLocation.of(connection, TABLE);
     }
 
     private static DataSource unwrap(DataSource dataSource) {

@@ -12,6 +12,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.xa.OutcomeMarkers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +40,7 @@ public final class CallCompletion implements EarlierCalls {
     private final Set<Object> boundBefore =
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
     private boolean needsOutcome;
-    private boolean marked;
+    private OutcomeMarkers.@Nullable Marker marker;
     private @Nullable AfterCallbacks guards;
     private @Nullable AfterCallbacks callbacks;
 
@@ -77,8 +78,8 @@ public final class CallCompletion implements EarlierCalls {
             return;
         }
         try {
-            marked = xa.isPresent() && xa.get().mark(call.branch());
-            if (!marked) {
+            marker = xa.isPresent() ? xa.get().mark(call.branch()).orElse(null) : null;
+            if (marker == null) {
                 strict.report(
                         logger,
                         "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome."
@@ -120,9 +121,9 @@ public final class CallCompletion implements EarlierCalls {
     private void complete(AfterCallbacks waiting) {
         int status = needsOutcome ? outcome() : STATUS_UNKNOWN;
         waiting.run(call.branch(), status);
-        if (marked && status == STATUS_COMMITTED) {
+        if (marker != null && status == STATUS_COMMITTED) {
             try {
-                xa.orElseThrow().unmark(call.branch());
+                marker.delete();
             } catch (Exception e) {
                 logger.warn("The outcome marker of %s remains in distlock_txn_branch: %s".formatted(call.branch(), e));
             }
@@ -130,12 +131,8 @@ public final class CallCompletion implements EarlierCalls {
     }
 
     private int outcome() {
-        if (marked) {
-            try {
-                return xa.orElseThrow().isMarked(call.branch()) ? STATUS_COMMITTED : STATUS_ROLLED_BACK;
-            } catch (Exception e) {
-                throw new IllegalStateException("Cannot read the outcome marker", e);
-            }
+        if (marker != null) {
+            return outcomeOf(marker);
         }
         for (BranchId branch : rememberingBranches()) {
             BranchStatus status =
@@ -151,6 +148,23 @@ public final class CallCompletion implements EarlierCalls {
                             .formatted(branch));
         }
         return STATUS_UNKNOWN;
+    }
+
+    private int outcomeOf(OutcomeMarkers.Marker written) {
+        BranchStatus status;
+        try {
+            status = written.outcome();
+        } catch (Exception e) {
+            throw new IllegalStateException("Cannot read the outcome marker", e);
+        }
+        if (status == BranchStatus.UNKNOWN) {
+            logger.warn(
+                    ("The callbacks of %s get STATUS_UNKNOWN, because the DataSource now connects to another address than the one"
+                                    + " where its outcome marker was written. Check the data of this call")
+                            .formatted(call.branch()));
+            return STATUS_UNKNOWN;
+        }
+        return status == BranchStatus.COMMITTED ? STATUS_COMMITTED : STATUS_ROLLED_BACK;
     }
 
     private List<BranchId> rememberingBranches() {

@@ -19,6 +19,8 @@ import org.springframework.dao.DataAccessResourceFailureException;
 /** Creates the table of branches where that is wanted, and looks whether it is there. */
 final class BranchSchema {
 
+    static final String TABLE = "distlock_txn_branch";
+
     private static final Logger log = LoggerFactory.getLogger(BranchSchema.class);
 
     private BranchSchema() {}

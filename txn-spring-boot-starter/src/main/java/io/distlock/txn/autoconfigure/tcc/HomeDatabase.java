@@ -1,81 +1,102 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
- * The database that a thread gets of which the application knows nothing, neither a tenant nor a user. Confirm, cancel and recovery run on
- * such threads, so a try must not work elsewhere: its branch would never be found. Thread-safe.
+ * The database that a thread gets without a tenant or other state of a caller. Confirm, cancel and recovery run on such threads, so they
+ * would never find a branch that is recorded elsewhere. Thread-safe.
  */
 final class HomeDatabase {
 
     private static final Logger log = LoggerFactory.getLogger(HomeDatabase.class);
 
     private final String manager;
-    private final @Nullable String url;
+    private final DataSource dataSource;
+    private final AtomicReference<@Nullable Locations> home = new AtomicReference<>();
+    private final AtomicBoolean warned = new AtomicBoolean();
 
-    private HomeDatabase(String manager, @Nullable String url) {
+    private record Locations(DatabaseLocation current, DatabaseLocation branchTable) {}
+
+    private HomeDatabase(String manager, DataSource dataSource) {
         this.manager = manager;
-        this.url = url;
+        this.dataSource = dataSource;
     }
 
     /**
-     * Finds it out. One that does not answer stays unknown, and nothing is refused then.
+     * Locates the database now if it is available, and otherwise with its first use.
      *
-     * @throws TransactionConfigurationException if such a thread gets none at all
+     * @throws TransactionConfigurationException if the DataSource has no database for such a thread
      */
     static HomeDatabase of(String manager, DataSource dataSource) {
-        CompletableFuture<String> found = new CompletableFuture<>();
-        Thread stranger = new Thread(
-                null,
-                () -> {
-                    try (Connection connection = dataSource.getConnection()) {
-                        found.complete(connection.getMetaData().getURL());
-                    } catch (SQLException | RuntimeException e) {
-                        found.completeExceptionally(e);
-                    }
-                },
-                "distlock-txn-home-database",
-                0,
-                false);
-        stranger.setDaemon(true);
-        stranger.start();
+        HomeDatabase database = new HomeDatabase(manager, dataSource);
         try {
-            return new HomeDatabase(manager, found.join());
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof IllegalStateException none) {
+            database.locate();
+        } catch (LocalTransactionException e) {
+            if (NestedExceptionUtils.getRootCause(e) instanceof IllegalStateException none) {
                 throw new TransactionConfigurationException(
                         "Confirm and cancel would have no database: the DataSource of '%s' has none for threads without a caller: %s"
                                 .formatted(manager, none.getMessage()),
-                        adviceFor(manager));
+                        database.advice());
             }
             log.debug("The database of '{}' does not respond yet", manager, e);
-            return new HomeDatabase(manager, null);
+        }
+        return database;
+    }
+
+    /** Borrows a connection unless the location is known. Call it before taking one, so that a full pool cannot deadlock. */
+    void locate() {
+        if (home.get() != null) {
+            return;
+        }
+        try (DefaultRouteDataSource defaultRoute = new DefaultRouteDataSource(dataSource);
+                Connection connection = defaultRoute.getConnection()) {
+            home.compareAndSet(
+                    null,
+                    new Locations(
+                            DatabaseLocation.of(connection), DatabaseLocation.of(connection, BranchSchema.TABLE)));
+        } catch (SQLException e) {
+            throw new LocalTransactionException(
+                    "The default database of '%s' is unavailable: %s".formatted(manager, e.getMessage()), e);
         }
     }
 
-    /** Refuses a connection to another database. */
+    /** Rejects a connection that uses another branch table. Requires {@link #locate}. */
     void require(Connection connection) throws SQLException {
-        String here = connection.getMetaData().getURL();
-        if (url != null && here != null && !url.equals(here)) {
+        Locations expected = Objects.requireNonNull(home.get());
+        DatabaseLocation current = DatabaseLocation.of(connection);
+        if (current.equals(expected.current())) {
+            return;
+        }
+        if (!DatabaseLocation.of(connection, BranchSchema.TABLE).equals(expected.branchTable())) {
             throw new IllegalStateException(
                     "A participant cannot work in another database than its confirm and cancel: this thread is routed to %s, theirs to %s. %s"
-                            .formatted(
-                                    DefaultRouteDataSource.address(here),
-                                    DefaultRouteDataSource.address(url),
-                                    adviceFor(manager)));
+                            .formatted(current, expected.current(), advice()));
+        }
+        if (warned.compareAndSet(false, true)) {
+            log.warn(
+                    "A participant works in {}, but its confirm and cancel run in {}. Unless they select the schema themselves,"
+                            + " create table {} in each schema. {}",
+                    current,
+                    expected.current(),
+                    BranchSchema.TABLE,
+                    advice());
         }
     }
 
-    private static String adviceFor(String manager) {
+    private String advice() {
         return "Define a bean of io.distlock.txn.tcc.DatabaseRouting that routes them there; or a transaction manager with one"
                 + " database, and name it in distlock.txn.tcc.transaction-manager instead of '%s'.".formatted(manager);
     }

@@ -37,6 +37,9 @@ final class SpringLocalTransactions implements LocalTransactions {
 
     @Override
     public <T extends @Nullable Object> T inTransaction(LocalWork<T> work) throws Exception {
+        if (home != null) {
+            home.locate();
+        }
         TransactionStatus status = begin();
         T result;
         try {

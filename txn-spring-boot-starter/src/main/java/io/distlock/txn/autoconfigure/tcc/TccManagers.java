@@ -1,23 +1,30 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.tcc.DatabaseRouting;
+import java.sql.Connection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** The local transactions of participants, one for each manager in use, whose database is prepared with the first use. Thread-safe. */
 final class TccManagers {
+
+    private static final Logger log = LoggerFactory.getLogger(TccManagers.class);
 
     private final TccProperties properties;
     private final SchemaInitialization initialization;
@@ -89,8 +96,44 @@ final class TccManagers {
         SpringLocalTransactions made = new SpringLocalTransactions(
                 name, manager, dataSource, routing() == null ? HomeDatabase.of(name, dataSource) : null);
         inEachDatabase(() -> BranchSchema.prepare(dataSource, initialization));
+        warnOfSharedTables(dataSource);
         beans.getBeanProvider(LocalTransactionProxies.class)
                 .ifAvailable(proxies -> proxies.leaveRoomForParticipants(dataSource));
         return made;
+    }
+
+    /** Other instances find the database of a branch by its row, so each schema needs a table of its own. */
+    private void warnOfSharedTables(DataSource dataSource) {
+        DatabaseRouting routing = routing();
+        if (routing == null) {
+            return;
+        }
+        record Route(String key, DatabaseLocation current, DatabaseLocation table) {}
+        Map<DatabaseLocation, Route> byTable = new HashMap<>();
+        for (String key : routing.all()) {
+            try {
+                Route route = routing.within(key, () -> {
+                    try (Connection connection = dataSource.getConnection()) {
+                        return new Route(
+                                key,
+                                DatabaseLocation.of(connection),
+                                DatabaseLocation.of(connection, BranchSchema.TABLE));
+                    }
+                });
+                Route first = byTable.putIfAbsent(route.table(), route);
+                if (first != null && !first.current().equals(route.current())) {
+                    log.warn(
+                            "The DatabaseRouting keys '{}' and '{}' share one branch table in {}, so another instance can confirm or"
+                                    + " cancel in the wrong schema. Create table {} in each schema",
+                            first.key(),
+                            key,
+                            route.table(),
+                            BranchSchema.TABLE);
+                    return;
+                }
+            } catch (Exception e) {
+                log.debug("Cannot locate database '{}'", key, e); // BranchSchema has reported it
+            }
+        }
     }
 }

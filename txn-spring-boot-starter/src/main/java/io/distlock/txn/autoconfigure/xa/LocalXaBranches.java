@@ -11,24 +11,34 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The XA resources of this service. Outcome markers are kept in its primary or only database. Thread-safe. */
+/** The XA resources of this service. Outcome markers are kept in its primary or only database, or behind a router in the
+ * database that the call is routed to. Thread-safe. */
 final class LocalXaBranches implements XaBranches {
 
     private final SingletonSupplier<Collection<XaParticipant>> participants;
-    private final SingletonSupplier<Optional<OutcomeMarkers>> markers;
+    private final SingletonSupplier<Optional<DataSource>> primary;
+    private final SchemaInitialization initialization;
+    private final Map<EnlistingDataSource, OutcomeMarkers> markers = new ConcurrentHashMap<>();
+
+    /** For calls that have no route at their vote, or no table in their database. Any XA database can hold their markers. */
+    private volatile @Nullable OutcomeMarkers lastUsed;
 
     LocalXaBranches(
             XaResources resources, Supplier<Optional<DataSource>> primary, SchemaInitialization initialization) {
         this.participants = SingletonSupplier.of(resources::participants);
-        this.markers =
-                SingletonSupplier.of(() -> primary.get().flatMap(dataSource -> markersIn(dataSource, initialization)));
+        this.primary = SingletonSupplier.of(primary);
+        this.initialization = initialization;
     }
 
     @Override
@@ -46,34 +56,39 @@ final class LocalXaBranches implements XaBranches {
     }
 
     @Override
-    public boolean mark(BranchId call) throws Exception {
-        return markers.obtain().isPresent() && markers.obtain().get().write(call);
+    public Optional<OutcomeMarkers.Marker> mark(BranchId call) throws Exception {
+        Optional<OutcomeMarkers> routed =
+                primary.obtain().flatMap(LocalXaBranches::xaTargetOf).map(this::markersIn);
+        List<OutcomeMarkers> candidates = Stream.concat(routed.stream(), Stream.ofNullable(lastUsed))
+                .distinct()
+                .toList();
+        for (OutcomeMarkers candidate : candidates) {
+            Optional<OutcomeMarkers.Marker> marker = candidate.write(call);
+            if (marker.isPresent()) {
+                lastUsed = candidate;
+                return marker;
+            }
+        }
+        return Optional.empty();
     }
 
-    @Override
-    public boolean isMarked(BranchId call) throws Exception {
-        return markers.obtain().orElseThrow().exists(call);
+    private OutcomeMarkers markersIn(EnlistingDataSource dataSource) {
+        OutcomeMarkers known = markers.get(dataSource);
+        if (known != null) {
+            return known;
+        }
+        // This can wait for a connection, so it runs outside the map's lock.
+        boolean createsTable = initialization == SchemaInitialization.ALWAYS
+                || (initialization == SchemaInitialization.EMBEDDED
+                        && EmbeddedDatabaseConnection.isEmbedded(dataSource));
+        return markers.computeIfAbsent(dataSource, key -> new OutcomeMarkers(key, createsTable));
     }
 
-    @Override
-    public void unmark(BranchId call) throws Exception {
-        markers.obtain().orElseThrow().delete(call);
-    }
-
-    private static Optional<OutcomeMarkers> markersIn(DataSource dataSource, SchemaInitialization initialization) {
-        return Optional.ofNullable(DataSourceUnwrapper.unwrap(dataSource, EnlistingDataSource.class))
-                .or(() -> targetOf(dataSource))
-                .map(found -> new OutcomeMarkers(
-                        found,
-                        initialization == SchemaInitialization.ALWAYS
-                                || (initialization == SchemaInitialization.EMBEDDED
-                                        && EmbeddedDatabaseConnection.isEmbedded(found))));
-    }
-
-    /** The current target of a router, which Spring Boot does not unwrap to a class. Any XA database can hold the markers. */
-    private static Optional<EnlistingDataSource> targetOf(DataSource router) {
+    /** Also finds the current target of a router, which Spring Boot does not unwrap to a class. */
+    private static Optional<EnlistingDataSource> xaTargetOf(DataSource dataSource) {
         try {
-            return Optional.of(router.unwrap(EnlistingDataSource.class));
+            EnlistingDataSource unwrapped = DataSourceUnwrapper.unwrap(dataSource, EnlistingDataSource.class);
+            return Optional.of(unwrapped != null ? unwrapped : dataSource.unwrap(EnlistingDataSource.class));
         } catch (SQLException | IllegalStateException noXaTarget) {
             return Optional.empty();
         }

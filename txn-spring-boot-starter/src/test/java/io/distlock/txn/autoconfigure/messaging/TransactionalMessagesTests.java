@@ -164,6 +164,19 @@ class TransactionalMessagesTests {
     }
 
     @Test
+    void messageAfterAChangeOfSchemaIsRejected() {
+        run(runner(false), app -> assertThatIllegalStateException()
+                .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
+                    app.jdbc().execute("CREATE SCHEMA tenant");
+                    app.jdbc().execute("CREATE TABLE tenant.distlock_txn_branch AS TABLE distlock_txn_branch");
+                    app.send("a");
+                    app.jdbc().execute("SET SCHEMA tenant");
+                    app.send("b");
+                }))
+                .withMessageContainingAll("schema TENANT", "cannot commit together"));
+    }
+
+    @Test
     void localTransactionReachesTheDatabaseThroughARouter() {
         run(base(false), app -> {
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
