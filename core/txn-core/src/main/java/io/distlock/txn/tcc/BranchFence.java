@@ -1,6 +1,8 @@
 package io.distlock.txn.tcc;
 
 import io.distlock.txn.BranchId;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -12,13 +14,10 @@ interface BranchFence {
     /**
      * Runs a try; the branch is prepared when this returns.
      *
-     * @param arguments what {@code cancel} and a later confirm or cancel get
-     * @param left until the deadline of the transaction
      * @param cancel undoes the try, in case that the branch is rolled back while the try runs
      * @throws TryRefusedException if the branch was rolled back, or the deadline passed
      */
-    Returned attempt(BranchId branch, String arguments, Callable<Returned> work, Supplier<Duration> left, Ending cancel)
-            throws Exception;
+    Returned attempt(Attempt attempt, Callable<Returned> work, Ending cancel) throws Exception;
 
     /** Ends a prepared branch; calls nothing if it was confirmed before. */
     void confirm(BranchId branch, Ending confirm) throws Exception;
@@ -29,6 +28,24 @@ interface BranchFence {
      * @param isKnown whether its try has surely succeeded: a database without its row is the wrong one then
      */
     void cancel(BranchId branch, boolean isKnown, Ending cancel) throws Exception;
+
+    /**
+     * One run of a try.
+     *
+     * @param arguments what a later confirm or cancel gets
+     * @param left until the deadline of the transaction
+     * @param guard runs in the local transaction that records the try, before the method
+     */
+    record Attempt(BranchId branch, String arguments, Supplier<Duration> left, Guard guard) {}
+
+    /** A condition of a change to a row. It runs in the same local transaction, and throws to prevent the change. */
+    @FunctionalInterface
+    interface Guard {
+
+        Guard NONE = connection -> {};
+
+        void check(Connection connection) throws SQLException;
+    }
 
     /**
      * What a try has returned.

@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
@@ -38,6 +39,8 @@ final class BranchRows {
               (transaction_id, branch, participant, state, arguments, left_millis, created_at, updated_at)
             VALUES (?, ?, ?, ?, ?, ?, %1$s, %1$s)""";
     private static final String SELECT = "SELECT state, arguments FROM distlock_txn_branch WHERE " + KEY;
+    private static final String SELECT_LOCKING =
+            "SELECT state, arguments FROM distlock_txn_branch b WHERE " + KEY + " ";
     private static final String SELECT_TIME =
             "SELECT updated_at FROM distlock_txn_branch WHERE " + KEY + " AND state = ?";
     private static final String UPDATE =
@@ -105,6 +108,26 @@ final class BranchRows {
                 .flatMap(row -> row.state() == BranchState.INTENT || row.state() == BranchState.TRIED
                         ? Optional.of(row)
                         : committed(connection, branch, row));
+    }
+
+    /** Reads an existing row and keeps it from changing until the transaction ends, where the database has shared row locks. */
+    Optional<BranchRow> lockShared(Connection connection, BranchId branch) throws SQLException {
+        return Isolation.hasSharedLocks(connection)
+                ? select(
+                        connection,
+                        branch,
+                        SELECT_LOCKING + SqlDialect.of(connection).forShare("b"))
+                : find(connection, branch);
+    }
+
+    /** Locks an existing row without waiting; false if another transaction has locked it, as with {@link #lockShared}. */
+    boolean tryLock(Connection connection, BranchId branch) throws SQLException {
+        return !Isolation.hasSharedLocks(connection)
+                || select(
+                                connection,
+                                branch,
+                                SELECT_LOCKING + SqlDialect.of(connection).forUpdateSkipLocked("b"))
+                        .isPresent();
     }
 
     private Optional<BranchRow> committed(Connection connection, BranchId branch, BranchRow row) {

@@ -11,7 +11,7 @@ enum BranchState {
     CONFIRMED(BranchStatus.COMMITTED),
     /** A branch of messages has committed, and becomes CONFIRMED once the broker has them all. */
     SENDING(BranchStatus.COMMITTED),
-    /** It can only roll back, and its cancel, with effects elsewhere, may have begun. */
+    /** It can only roll back, and its cancel may have begun. With {@link Fence#LOCAL_TX}, only compensating steps have this state. */
     CANCELLING(BranchStatus.ROLLED_BACK),
     /** As CANCELLING, because the try ended after a cancel had begun. */
     RECANCEL(BranchStatus.ROLLED_BACK),

@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 
 /**
  * {@link Fence#INTENT}: the row says what may have happened elsewhere, so it changes before a try and before a cancel, and again after
@@ -23,10 +22,9 @@ final class IntentFence implements BranchFence {
     }
 
     @Override
-    public Returned attempt(
-            BranchId branch, String arguments, Callable<Returned> work, Supplier<Duration> left, Ending cancel)
-            throws Exception {
-        insert(branch, arguments, left.get());
+    public Returned attempt(Attempt attempt, Callable<Returned> work, Ending cancel) throws Exception {
+        BranchId branch = attempt.branch();
+        recordIntent(attempt);
         Returned result;
         try {
             result = work.call();
@@ -36,7 +34,7 @@ final class IntentFence implements BranchFence {
         }
         BranchState next = steps.step(connection -> {
             BranchState state = noteEndOfTry(connection, branch, true);
-            if (!result.arguments().equals(arguments)) {
+            if (!result.arguments().equals(attempt.arguments())) {
                 rows.replaceArguments(connection, branch, result.arguments());
             }
             return state;
@@ -67,17 +65,20 @@ final class IntentFence implements BranchFence {
 
     @Override
     public void cancel(BranchId branch, boolean isKnown, Ending cancel) throws Exception {
-        BranchRow row = beginCancel(branch, isKnown);
+        BranchRow row = steps.beginCancel(branch, isKnown, Guard.NONE);
         if (row.state() == BranchState.CANCELLING || row.state() == BranchState.RECANCEL) {
             cancel.run(row.arguments());
             end(branch, row.state(), BranchState.CANCELLED);
         }
     }
 
-    private void insert(BranchId branch, String arguments, Duration left) throws Exception {
+    private void recordIntent(Attempt attempt) throws Exception {
+        BranchId branch = attempt.branch();
+        Duration left = attempt.left().get();
         try {
             steps.once(connection -> {
-                rows.insert(connection, branch, new BranchRow(BranchState.INTENT, arguments), left);
+                rows.insert(connection, branch, new BranchRow(BranchState.INTENT, attempt.arguments()), left);
+                attempt.guard().check(connection);
                 return null;
             });
         } catch (RowRaceException e) {
@@ -120,29 +121,6 @@ final class IntentFence implements BranchFence {
             rows.move(connection, branch, row.state(), next);
         }
         return next;
-    }
-
-    /** Answers the row as it is then; one that says so is to be cancelled. */
-    private BranchRow beginCancel(BranchId branch, boolean isKnown) throws Exception {
-        return steps.step(connection -> {
-            Optional<BranchRow> row = rows.findForStep(connection, branch);
-            if (row.isEmpty() && isKnown) {
-                throw RowSteps.unknown(branch);
-            }
-            if (row.isEmpty()) {
-                BranchRow refused = new BranchRow(BranchState.REFUSED, "");
-                rows.insert(connection, branch, refused);
-                return refused;
-            }
-            return switch (row.get().state()) {
-                case INTENT, TRIED -> {
-                    rows.move(connection, branch, row.get().state(), BranchState.CANCELLING);
-                    yield new BranchRow(BranchState.CANCELLING, row.get().arguments());
-                }
-                case CANCELLING, RECANCEL, CANCELLED, REFUSED -> row.get();
-                case CONFIRMED, SENDING -> throw RowSteps.committed(branch);
-            };
-        });
     }
 
     /** The method has been called; a rival that has called it too may have noted it first. */

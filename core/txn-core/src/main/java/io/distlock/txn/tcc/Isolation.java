@@ -17,6 +17,10 @@ final class Isolation {
         return platform(connection).equals("mysql");
     }
 
+    static boolean hasSharedLocks(Connection connection) throws SQLException {
+        return isMySql(connection) || platform(connection).equals("postgresql");
+    }
+
     /** PostgreSQL never reads uncommitted rows, and asking for its level costs a round trip. */
     static boolean readsUncommitted(Connection connection) throws SQLException {
         return !platform(connection).equals("postgresql")

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 
 /**
  * {@link Fence#LOCAL_TX}: the row is changed first and keeps rivals waiting until the method's work has committed with it. A cancel
@@ -25,14 +24,15 @@ final class LocalTxFence implements BranchFence {
     }
 
     @Override
-    public Returned attempt(
-            BranchId branch, String arguments, Callable<Returned> work, Supplier<Duration> left, Ending cancel)
-            throws Exception {
+    public Returned attempt(Attempt attempt, Callable<Returned> work, Ending cancel) throws Exception {
+        BranchId branch = attempt.branch();
+        String arguments = attempt.arguments();
         // the deadline in the row must not come before the one of the transaction, so this is measured first
-        Duration atFirst = left.get();
+        Duration atFirst = attempt.left().get();
         try {
             return steps.once(connection -> {
                 rows.insert(connection, branch, new BranchRow(BranchState.TRIED, arguments), atFirst);
+                attempt.guard().check(connection);
                 Returned result = work.call();
                 // Only the try writes TRIED, so the row itself shows that this is still the same transaction.
                 requireStill(BranchState.TRIED, connection, branch);
@@ -40,7 +40,7 @@ final class LocalTxFence implements BranchFence {
                     rows.replaceArguments(connection, branch, result.arguments());
                 }
                 // late work costs less if it is not committed, to be cancelled
-                if (left.get().isZero()) {
+                if (attempt.left().get().isZero()) {
                     throw new TryRefusedException(
                             "The try of branch " + branch + " ended after the deadline of its transaction");
                 }

@@ -60,6 +60,30 @@ final class RowSteps {
         return transactions.inTransaction(connection -> rows.findCommitted(connection, branch));
     }
 
+    /** Makes an open branch CANCELLING if the guard allows it, or fences a missing one. Returns the resulting row. */
+    BranchRow beginCancel(BranchId branch, boolean isKnown, BranchFence.Guard guard) throws Exception {
+        return step(connection -> {
+            Optional<BranchRow> row = rows.findForStep(connection, branch);
+            if (row.isEmpty() && isKnown) {
+                throw unknown(branch);
+            }
+            if (row.isEmpty()) {
+                BranchRow refused = new BranchRow(BranchState.REFUSED, "");
+                rows.insert(connection, branch, refused);
+                return refused;
+            }
+            return switch (row.get().state()) {
+                case INTENT, TRIED -> {
+                    guard.check(connection);
+                    rows.move(connection, branch, row.get().state(), BranchState.CANCELLING);
+                    yield new BranchRow(BranchState.CANCELLING, row.get().arguments());
+                }
+                case CANCELLING, RECANCEL, CANCELLED, REFUSED -> row.get();
+                case CONFIRMED, SENDING -> throw committed(branch);
+            };
+        });
+    }
+
     /** Why a try could not insert its row. */
     RuntimeException refusal(BranchId branch, RowRaceException race) throws Exception {
         return find(branch)

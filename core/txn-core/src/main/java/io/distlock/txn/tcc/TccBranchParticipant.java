@@ -74,11 +74,12 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
             List<@Nullable Object> recorded = methods.attempt().recordedOf(arguments);
             String plain = codec.encode(recorded);
             String encoded = methods.isCompensating() ? CompensationOrder.mark(plain) : plain;
+            BranchFence.Guard guard = methods.isCompensating()
+                    ? order.admit(branch, transaction.options().timeout().minus(transaction.remaining()))
+                    : BranchFence.Guard.NONE;
             Callable<BranchFence.Returned> attempt = () -> fence.attempt(
-                    branch,
-                    encoded,
+                    new BranchFence.Attempt(branch, encoded, transaction::remaining, guard),
                     () -> returned(call.proceed(methods.attempt().arguments(branch, recorded)), encoded),
-                    transaction::remaining,
                     canceller(branch));
             returned = claims == null ? attempt.call() : claims.runTry(branch, attempt);
         } catch (Throwable t) {
@@ -110,12 +111,14 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
     @Override
     public void rollback(BranchId branch) throws Exception {
         requireMine(branch);
-        if (methods.isCompensating()) {
-            order.requireTurn(branch);
-        }
         Optional<TriedHere.Tried> here = tried.find(branch);
+        boolean isKnown = here.filter(TriedHere.Tried::isPrepared).isPresent();
         Callable<BranchId> rollback = () -> {
-            fence.cancel(branch, here.filter(TriedHere.Tried::isPrepared).isPresent(), canceller(branch));
+            if (methods.isCompensating()) {
+                order.takeTurn(branch, isKnown);
+                var unused = tried.takeArguments(branch); // the row is no longer TRIED, so the fence must read it
+            }
+            fence.cancel(branch, isKnown, canceller(branch));
             return branch;
         };
         if (claims == null) {

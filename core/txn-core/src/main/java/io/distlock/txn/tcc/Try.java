@@ -31,7 +31,8 @@ public @interface Try {
     /**
      * Whether the method does its work at once instead of reserving it. Such a step has no {@link Confirm}; on rollback its {@link Cancel}
      * compensates it. The steps of a transaction that are recorded in the same database are compensated in reverse order, and a cancel that
-     * keeps failing holds back the earlier ones. There is no order across databases.
+     * keeps failing holds back the earlier ones. There is no order across databases. A running step holds
+     * them back too, and a step that would start after their compensation throws {@link TryRefusedException}.
      */
     boolean compensating() default false;
 }

@@ -23,6 +23,7 @@ final class FakeTransaction implements Transaction {
     final List<BranchId> prepared = new ArrayList<>();
     final Map<BranchId, Throwable> failed = new LinkedHashMap<>();
     Duration remaining = Duration.ofSeconds(30);
+    Duration timeout = remaining;
 
     private final TransactionId id;
     private final Optional<String> branch;
@@ -48,7 +49,7 @@ final class FakeTransaction implements Transaction {
 
     @Override
     public TransactionOptions options() {
-        return TransactionOptions.of("test");
+        return TransactionOptions.of("test").withTimeout(timeout);
     }
 
     @Override
