@@ -35,8 +35,9 @@ interface BranchFence {
      * @param arguments what a later confirm or cancel gets
      * @param left until the deadline of the transaction
      * @param guard runs in the local transaction that records the try, before the method
+     * @param isRetry whether an earlier run in this branch has failed
      */
-    record Attempt(BranchId branch, String arguments, Supplier<Duration> left, Guard guard) {}
+    record Attempt(BranchId branch, String arguments, Supplier<Duration> left, Guard guard, boolean isRetry) {}
 
     /** A condition of a change to a row. It runs in the same local transaction, and throws to prevent the change. */
     @FunctionalInterface

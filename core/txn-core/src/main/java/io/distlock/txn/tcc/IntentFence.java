@@ -77,7 +77,12 @@ final class IntentFence implements BranchFence {
         Duration left = attempt.left().get();
         try {
             steps.once(connection -> {
-                rows.insert(connection, branch, new BranchRow(BranchState.INTENT, attempt.arguments()), left);
+                if (attempt.isRetry() && rows.find(connection, branch).isPresent()) {
+                    // Fails after a cancel. The new time shows other instances that the try is running again.
+                    rows.move(connection, branch, BranchState.INTENT, BranchState.INTENT);
+                } else {
+                    rows.insert(connection, branch, new BranchRow(BranchState.INTENT, attempt.arguments()), left);
+                }
                 attempt.guard().check(connection);
                 return null;
             });

@@ -117,15 +117,14 @@ public final class TccBean {
     public @Nullable Object call(
             TransactionCoordinator coordinator, Method method, @Nullable Object[] arguments, TryCall call)
             throws Exception {
-        TccBranchParticipant participant = participants.get(Signature.of(method));
-        if (participant == null) {
-            throw new IllegalArgumentException(method + " is no @Try of " + type.getName());
-        }
+        TccBranchParticipant participant = participant(method);
         Transaction transaction = coordinator
                 .current()
                 .orElseThrow(() -> new IllegalStateException(
                         "'%s' was called outside of a distributed transaction".formatted(participant.name())));
-        return participant.attempt(transaction, arguments, call);
+        try (TryAttempts attempts = new TryAttempts(transaction)) {
+            return attempts.run(this, method, arguments, call);
+        }
     }
 
     /**
@@ -139,6 +138,14 @@ public final class TccBean {
         }
         return api.cast(Proxy.newProxyInstance(
                 api.getClassLoader(), new Class<?>[] {api}, new TccProxy(this, type, api, target, coordinator)));
+    }
+
+    TccBranchParticipant participant(Method method) {
+        TccBranchParticipant participant = participants.get(Signature.of(method));
+        if (participant == null) {
+            throw new IllegalArgumentException(method + " is no @Try of " + type.getName());
+        }
+        return participant;
     }
 
     private static BranchFence fenceOf(Class<?> type, RowSteps steps, TriedHere tried) {

@@ -64,31 +64,24 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
         return methods.participant();
     }
 
-    /** Opens a branch of the transaction and runs the try in it. */
-    @Nullable
-    Object attempt(Transaction transaction, @Nullable Object[] arguments, TryCall call) throws Exception {
-        BranchId branch = transaction.enlist(name());
-        BranchFence.Returned returned;
-        try {
-            tried.begins(branch);
-            List<@Nullable Object> recorded = methods.attempt().recordedOf(arguments);
-            String plain = codec.encode(recorded);
-            String encoded = methods.isCompensating() ? CompensationOrder.mark(plain) : plain;
-            BranchFence.Guard guard = methods.isCompensating()
-                    ? order.admit(branch, transaction.options().timeout().minus(transaction.remaining()))
-                    : BranchFence.Guard.NONE;
-            Callable<BranchFence.Returned> attempt = () -> fence.attempt(
-                    new BranchFence.Attempt(branch, encoded, transaction::remaining, guard),
-                    () -> returned(call.proceed(methods.attempt().arguments(branch, recorded)), encoded),
-                    canceller(branch));
-            returned = claims == null ? attempt.call() : claims.runTry(branch, attempt);
-        } catch (Throwable t) {
-            transaction.failed(branch, t);
-            throw t;
-        }
+    /** Runs the try in an enlisted branch. The caller reports the result to the transaction. */
+    BranchFence.Returned attempt(
+            Transaction transaction, BranchId branch, boolean isRetry, @Nullable Object[] arguments, TryCall call)
+            throws Exception {
+        tried.begins(branch);
+        List<@Nullable Object> recorded = methods.attempt().recordedOf(arguments);
+        String plain = codec.encode(recorded);
+        String encoded = methods.isCompensating() ? CompensationOrder.mark(plain) : plain;
+        BranchFence.Guard guard = methods.isCompensating()
+                ? order.admit(branch, transaction.options().timeout().minus(transaction.remaining()))
+                : BranchFence.Guard.NONE;
+        Callable<BranchFence.Returned> attempt = () -> fence.attempt(
+                new BranchFence.Attempt(branch, encoded, transaction::remaining, guard, isRetry),
+                () -> returned(call.proceed(methods.attempt().arguments(branch, recorded)), encoded),
+                canceller(branch));
+        BranchFence.Returned returned = claims == null ? attempt.call() : claims.runTry(branch, attempt);
         tried.isPrepared(branch, returned.arguments());
-        transaction.prepared(branch);
-        return returned.result();
+        return returned;
     }
 
     @Override

@@ -3,6 +3,9 @@ package io.distlock.txn.autoconfigure.tcc;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.tcc.TccAnnotations;
+import io.distlock.txn.tcc.TccBean;
+import io.distlock.txn.tcc.TryAttempts;
+import io.distlock.txn.tcc.TryCall;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,12 +60,17 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
         TransactionCoordinator transactions = coordinator.get();
         Optional<Transaction> distributed =
                 callbacks.hasLocalTransaction(type) ? transactions.current() : Optional.empty();
-        return beans.get().of(type).call(transactions, method, invocation.getArguments(), arguments -> {
+        TccBean bean = beans.get().of(type);
+        TryCall call = arguments -> {
             distributed.map(RunningTry::new).ifPresent(RunningTry::register);
             Object result = proceed(invocation, arguments);
             callbacks.check(type, method);
             return result;
-        });
+        };
+        Optional<TryAttempts> retried = RetriedTryAdvisor.attemptsOf(invocation, transactions);
+        return retried.isPresent()
+                ? retried.get().run(bean, method, invocation.getArguments(), call)
+                : bean.call(transactions, method, invocation.getArguments(), call);
     }
 
     @SuppressWarnings("NullAway") // arguments may be null

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.spi.TransactionParticipant;
@@ -47,6 +48,7 @@ final class TccBeans implements ParticipantSource {
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
             CoroutineMethods.check(type, new StrictMode(options.strict()));
             requireReachable(type, bean);
+            RetriedTryAdvisor.addTo(bean, type, beans.getBeanProvider(TransactionCoordinator.class)::getObject);
             TccBean tcc = make(type, name);
             known.putIfAbsent(type, tcc);
             participants.addAll(tcc.participants());
@@ -68,6 +70,7 @@ final class TccBeans implements ParticipantSource {
     private TccBean make(Class<?> type, String name) {
         TccParticipant annotation = Objects.requireNonNull(
                 AnnotatedElementUtils.findMergedAnnotation(type, TccParticipant.class), type::getName);
+        RetryAnnotations.check(type, annotation.fence());
         EndingTarget target = new EndingTarget(() -> beans.getBean(name));
         DatabaseRouting routing = managers.routing();
         try {
