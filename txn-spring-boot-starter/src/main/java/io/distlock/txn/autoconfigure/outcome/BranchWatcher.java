@@ -3,13 +3,12 @@ package io.distlock.txn.autoconfigure.outcome;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.RetryPause;
-import io.distlock.txn.spi.BranchesBelow;
-import io.distlock.txn.spi.InDoubtBranch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,8 +22,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -33,13 +33,14 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * Notices when the branches of incoming calls have ended, whichever instance ended them, and then runs their completions. It polls each
- * participant once for all calls; a command that reaches this instance triggers a check at once. Thread-safe.
+ * participant once for all calls; a command that reaches this instance triggers a check at once, which concurrent commands share. Thread-safe.
  */
 public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(BranchWatcher.class);
 
     private static final Duration POLL = Duration.ofMillis(40);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final Duration COMMAND_WAIT = Duration.ofSeconds(1);
     private static final int WATCHES_MAX = 10_000;
 
@@ -47,6 +48,9 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
     private static final int THREADS_MAX = 200;
 
     private final Duration shutdownTimeout;
+    private final LongSupplier nanoTime;
+    private final RetryPause pause = new RetryPause(new Random(), POLL.multipliedBy(2), PAUSE_MAX);
+    private final Map<Participant, PreparedListing> listings = new ConcurrentHashMap<>();
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean polling = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor timer =
@@ -56,7 +60,12 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
     private volatile boolean running;
 
     public BranchWatcher(Duration shutdownTimeout) {
+        this(shutdownTimeout, System::nanoTime);
+    }
+
+    BranchWatcher(Duration shutdownTimeout, LongSupplier nanoTime) {
         this.shutdownTimeout = shutdownTimeout;
+        this.nanoTime = nanoTime;
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -82,7 +91,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
                 .filter(watch -> watch.call.branch().equals(branch) || watch.call.isBelow(branch))
                 .filter(watch -> watch.call.transaction().toString().equals(transaction))
                 .toList();
-        var unused = check(ended);
+        var unused = check(ended, PreparedListing::request);
         return completionOf(ended, COMMAND_WAIT);
     }
 
@@ -123,7 +132,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
 
     /** The completion runs once none of the branches is prepared, and is retried if it throws. */
     void watch(BranchId call, List<BranchId> branches, BranchCalls participants, Runnable completion) {
-        watches.add(new Watch(call, branches, participants, completion));
+        watches.add(new Watch(call, branches, participants, completion, new Backoff(pause, nanoTime)));
         schedulePoll();
     }
 
@@ -134,24 +143,25 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
     }
 
     private void poll() {
-        var unused = check(List.copyOf(watches)).whenComplete((done, failure) -> {
+        var unused = check(List.copyOf(watches), PreparedListing::poll).whenComplete((done, failure) -> {
             polling.set(false);
             schedulePoll();
         });
     }
 
     /** The listings begin after these calls were prepared, so a branch that they lack has ended. */
-    private CompletableFuture<Void> check(List<Watch> calls) {
-        Map<String, CompletableFuture<Predicate<BranchId>>> listings = new HashMap<>();
+    private CompletableFuture<Void> check(
+            List<Watch> calls, Function<PreparedListing, CompletableFuture<Predicate<BranchId>>> list) {
+        Map<PreparedListing, CompletableFuture<Predicate<BranchId>>> results = new HashMap<>();
         List<CompletableFuture<?>> checks = new ArrayList<>();
         for (Watch watch : calls) {
-            if (watch.claimed.get()) {
+            if (watch.claimed.get() || watch.backoff.isPausing()) {
                 continue;
             }
             CompletableFuture<Boolean> ended = CompletableFuture.completedFuture(true);
             for (BranchId branch : watch.branches) {
                 ended = ended.thenCombine(
-                        listings.computeIfAbsent(branch.participant(), name -> mayBePrepared(watch.participants, name)),
+                        results.computeIfAbsent(listingOf(watch.participants, branch.participant()), list),
                         (others, prepared) -> others && !prepared.test(branch));
             }
             checks.add(ended.thenAccept(all -> {
@@ -163,15 +173,9 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new));
     }
 
-    private static CompletableFuture<Predicate<BranchId>> mayBePrepared(BranchCalls participants, String name) {
-        return participants
-                .inDoubt(name, BranchesBelow.LOOKED_AT_MAX)
-                .<Predicate<BranchId>>thenApply(listed -> {
-                    Set<BranchId> prepared =
-                            listed.stream().map(InDoubtBranch::branch).collect(Collectors.toSet());
-                    return branch -> prepared.contains(branch) || listed.size() >= BranchesBelow.LOOKED_AT_MAX;
-                })
-                .toCompletableFuture();
+    private PreparedListing listingOf(BranchCalls calls, String name) {
+        return listings.computeIfAbsent(
+                new Participant(calls, name), key -> new PreparedListing(calls, name, new Backoff(pause, nanoTime)));
     }
 
     private void dispatch(Watch watch) {
@@ -190,7 +194,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
             watch.completion.run();
         } catch (RuntimeException e) {
             retry = true;
-            if (RetryPause.isWorthAWarning(++watch.failures)) {
+            if (watch.backoff.failed()) {
                 log.warn(
                         "Cannot determine the outcome of branch {}; its callbacks and locks keep waiting",
                         watch.call,
@@ -219,6 +223,8 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         return factory;
     }
 
+    private record Participant(BranchCalls calls, String name) {}
+
     private static final class Watch {
 
         final BranchId call;
@@ -227,9 +233,10 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         final Runnable completion;
         final AtomicBoolean claimed = new AtomicBoolean();
         final CompletableFuture<Boolean> completed = new CompletableFuture<>();
-        int failures; // guarded by the claim
+        final Backoff backoff;
 
-        Watch(BranchId call, List<BranchId> branches, BranchCalls participants, Runnable completion) {
+        Watch(BranchId call, List<BranchId> branches, BranchCalls participants, Runnable completion, Backoff backoff) {
+            this.backoff = backoff;
             this.call = call;
             this.branches = branches;
             this.participants = participants;
