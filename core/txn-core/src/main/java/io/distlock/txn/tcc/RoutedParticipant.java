@@ -11,6 +11,7 @@ import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,9 +72,15 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
     @Override
     public BranchStatus status(BranchId branch) throws Exception {
         Optional<String> database = database(branch);
-        return database.isPresent()
-                ? routing.within(database.get(), () -> participant.status(branch))
-                : BranchStatus.UNKNOWN;
+        if (database.isPresent()) {
+            return routing.within(database.get(), () -> participant.status(branch));
+        }
+        // The try can still arrive in any database that is not fenced.
+        Set<BranchStatus> found = EnumSet.noneOf(BranchStatus.class);
+        for (String each : routing.all()) {
+            found.add(routing.within(each, () -> participant.status(branch)));
+        }
+        return found.equals(EnumSet.of(BranchStatus.ROLLED_BACK)) ? BranchStatus.ROLLED_BACK : BranchStatus.UNKNOWN;
     }
 
     @Override
@@ -142,7 +149,7 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
             return remembered;
         }
         for (String database : routing.all()) {
-            if (routing.within(database, () -> participant.knows(branch))) {
+            if (routing.within(database, () -> participant.hasTry(branch))) {
                 return Optional.of(database);
             }
         }

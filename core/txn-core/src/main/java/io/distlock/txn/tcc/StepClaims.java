@@ -87,8 +87,8 @@ final class StepClaims {
     }
 
     private Optional<BranchRow> claim(Connection connection, BranchId branch) throws SQLException, RowRaceException {
-        BranchRow row = rows.findForStep(connection, branch).orElse(null);
-        if (row == null || row.state().hasEnded()) {
+        BranchRow row = rows.findForStep(connection, branch).orElseThrow(() -> RowSteps.unknown(branch));
+        if (row.state().hasEnded()) {
             return Optional.empty();
         }
         long now = rows.now(connection, branch).toEpochMilli();

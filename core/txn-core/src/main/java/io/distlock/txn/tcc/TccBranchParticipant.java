@@ -196,9 +196,11 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
         return tried.find(branch).map(TriedHere.Tried::database);
     }
 
-    /** Whether the database of this thread has a row of it. */
-    boolean knows(BranchId branch) throws Exception {
-        return steps.find(branch).isPresent();
+    /** Whether the try is recorded in the database of this thread. A rollback that overtakes it leaves a REFUSED row in every database. */
+    boolean hasTry(BranchId branch) throws Exception {
+        return steps.find(branch)
+                .filter(row -> row.state() != BranchState.REFUSED)
+                .isPresent();
     }
 
     private static ArgumentCodec codec(String name, List<JavaType> types, TccOptions options) {

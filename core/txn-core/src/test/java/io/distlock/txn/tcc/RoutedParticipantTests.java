@@ -91,6 +91,32 @@ class RoutedParticipantTests extends LedgerContract {
         assertThat(DATABASES.get("south").stepsOf("b")).containsExactly("try", "confirm");
     }
 
+    /** A rollback that overtook the try has fenced the first database and then failed. */
+    @Test
+    void fenceInAnotherDatabaseDoesNotHideTheTry() throws Exception {
+        BranchId branch = post(ledger(true), new FakeTransaction(), "south", "overtaken");
+        DATABASES.get("default").put(branch, BranchState.REFUSED, "");
+        TransactionParticipant other = ledger(true).participants().get(0);
+
+        assertThat(other.status(branch)).isEqualTo(BranchStatus.PREPARED);
+        other.rollback(branch);
+
+        assertThat(DATABASES.get("south").stepsOf("overtaken")).containsExactly("try", "cancel");
+    }
+
+    @Test
+    void rollbackWithoutATryEndsOnlyWhenEveryDatabaseIsFenced() throws Exception {
+        TransactionParticipant participant = ledger(true).participants().get(0);
+        BranchId branch = new FakeTransaction().enlist(participant.name());
+        DATABASES.get("default").put(branch, BranchState.REFUSED, "");
+
+        assertThat(participant.status(branch)).isEqualTo(BranchStatus.UNKNOWN);
+        participant.rollback(branch);
+
+        assertThat(DATABASES.get("south").stateOf(branch)).contains(BranchState.REFUSED);
+        assertThat(participant.status(branch)).isEqualTo(BranchStatus.ROLLED_BACK);
+    }
+
     /** Nobody has said that there are several databases. */
     @Test
     void branchThatIsMissingAlthoughItsTrySucceededIsNotDone() throws Exception {

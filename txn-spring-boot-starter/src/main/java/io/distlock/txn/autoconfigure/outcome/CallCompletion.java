@@ -40,6 +40,7 @@ public final class CallCompletion implements EarlierCalls {
     private final Set<Object> boundBefore =
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
     private boolean needsOutcome;
+    private boolean reliesOnBranches;
     private OutcomeMarkers.@Nullable Marker marker;
     private @Nullable AfterCallbacks guards;
     private @Nullable AfterCallbacks callbacks;
@@ -74,7 +75,8 @@ public final class CallCompletion implements EarlierCalls {
     public void beforeVote() {
         Optional<TransactionSynchronization> callback = AfterCallbacks.firstNeedingOutcome();
         needsOutcome = callback.isPresent();
-        if (callback.isEmpty() || !rememberingBranches().isEmpty()) {
+        reliesOnBranches = !rememberingBranches().isEmpty();
+        if (callback.isEmpty() || reliesOnBranches) {
             return;
         }
         try {
@@ -133,6 +135,12 @@ public final class CallCompletion implements EarlierCalls {
     private int outcome() {
         if (marker != null) {
             return outcomeOf(marker);
+        }
+        if (reliesOnBranches && rememberingBranches().isEmpty()) {
+            logger.warn(
+                    ("The callbacks of %s get STATUS_UNKNOWN, because the branches that would record its outcome voted read-only."
+                                    + " Call a @TccParticipant or send a message in the same request")
+                            .formatted(call.branch()));
         }
         for (BranchId branch : rememberingBranches()) {
             BranchStatus status =
