@@ -174,6 +174,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- threads for phase two on a saturated server -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-tomcat</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-bulkhead</artifactId>
       <optional>true</optional>

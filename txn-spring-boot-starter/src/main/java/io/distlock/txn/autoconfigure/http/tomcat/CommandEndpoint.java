@@ -1,0 +1,195 @@
+package io.distlock.txn.autoconfigure.http.tomcat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SocketEvent;
+import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.apache.tomcat.util.threads.TaskThreadFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves phase-two commands and log queries on separate threads while all request threads are busy. Those threads may be waiting for a row
+ * that only such a command releases.
+ *
+ * <p>Tomcat queues a connection before it reads the request, so a filter or valve would come too late. While the pool is saturated, this
+ * endpoint therefore reads the start of each new request into the connection's buffer, without blocking or consuming it. Anything but a
+ * command then enters Tomcat's queue as usual. With a free request thread, virtual threads or another kind of executor, it does nothing.
+ *
+ * <p>Thread-safe. Public because Tomcat sets its properties by reflection.
+ */
+public final class CommandEndpoint extends NioEndpoint {
+
+    /** Commands can block on a database, and must not delay the one that unblocks them. Further ones enter Tomcat's queue. */
+    private static final int COMMAND_THREADS_MAX = 200;
+
+    private static final int IDLE_SECONDS = 30;
+
+    private final AtomicInteger unclassified = new AtomicInteger();
+    private final ThreadLocal<Boolean> servingCommand = ThreadLocal.withInitial(() -> false);
+    private volatile List<ByteBuffer> commandPrefixes = List.of();
+    private volatile @Nullable Threads threads;
+
+    /** Both pools start their threads on demand. The queue of the classifiers holds at most one task per connection. */
+    private record Threads(ThreadPoolExecutor classifiers, ThreadPoolExecutor commands) {}
+
+    CommandEndpoint() {}
+
+    void reserveThreadsFor(String path) {
+        commandPrefixes = Stream.of("POST ", "GET ")
+                .map(method -> ByteBuffer.wrap((method + path).getBytes(StandardCharsets.US_ASCII)))
+                .toList();
+    }
+
+    @Override
+    public void startInternal() throws Exception {
+        if (threads == null) {
+            int processors = Runtime.getRuntime().availableProcessors(); // for TLS handshakes
+            ThreadPoolExecutor classifiers = new ThreadPoolExecutor(
+                    processors,
+                    processors,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    named("distlock-txn-classifier-"));
+            classifiers.allowCoreThreadTimeOut(true);
+            threads = new Threads(
+                    classifiers,
+                    new ThreadPoolExecutor(
+                            0,
+                            COMMAND_THREADS_MAX,
+                            IDLE_SECONDS,
+                            TimeUnit.SECONDS,
+                            new SynchronousQueue<>(),
+                            named("distlock-txn-command-")));
+        }
+        super.startInternal();
+    }
+
+    @Override
+    public void stopInternal() {
+        Threads started = threads;
+        threads = null;
+        if (started != null) {
+            started.classifiers().shutdown();
+            started.commands().shutdown();
+        }
+        super.stopInternal();
+    }
+
+    @Override
+    public boolean processSocket(SocketWrapperBase<NioChannel> socket, SocketEvent event, boolean dispatch) {
+        Threads started = threads;
+        if (started == null || !dispatch || !isSaturated() || !startsRequest(socket, event)) {
+            return super.processSocket(socket, event, dispatch);
+        }
+        unclassified.incrementAndGet();
+        try {
+            started.classifiers().execute(() -> classify(socket, event, started));
+            return true;
+        } catch (RejectedExecutionException stopping) {
+            unclassified.decrementAndGet();
+            return super.processSocket(socket, event, true);
+        }
+    }
+
+    /** A command thread closes its connection, because it would otherwise also handle the next request, which may be any. */
+    @Override
+    public int getMaxKeepAliveRequests() {
+        return servingCommand.get() ? 1 : super.getMaxKeepAliveRequests();
+    }
+
+    /** Unclassified requests count too: they may take the last free threads, and later requests must not overtake them. */
+    private boolean isSaturated() {
+        return unclassified.get() > 0
+                || (getExecutor() instanceof org.apache.tomcat.util.threads.ThreadPoolExecutor pool
+                        && pool.getSubmittedCount() >= pool.getMaximumPoolSize());
+    }
+
+    /** A connection has a processor in the middle of a request, and after an upgrade to HTTP/2 or WebSocket. */
+    private static boolean startsRequest(@Nullable SocketWrapperBase<NioChannel> socket, SocketEvent event) {
+        return socket != null
+                && socket.getCurrentProcessor() == null
+                && (event == SocketEvent.OPEN_READ
+                        || (event == SocketEvent.OPEN_WRITE
+                                && !socket.getSocket().isHandshakeComplete()));
+    }
+
+    private void classify(SocketWrapperBase<NioChannel> socket, SocketEvent event, Threads started) {
+        socket.getLock().lock();
+        try {
+            if (!socket.isClosed() && hasRequest(socket, event)) {
+                if (!isCommand(socket) || !startCommand(socket, started)) {
+                    process(socket, SocketEvent.OPEN_READ, true);
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            getLog().debug("The connection ended before its next request", e);
+            process(socket, SocketEvent.DISCONNECT, false);
+        } finally {
+            socket.getLock().unlock();
+            unclassified.decrementAndGet();
+        }
+    }
+
+    /** Advances the TLS handshake and reads what has arrived. Without request bytes, the connection returns to the poller. */
+    private static boolean hasRequest(SocketWrapperBase<NioChannel> socket, SocketEvent event) throws IOException {
+        NioChannel channel = socket.getSocket();
+        int awaited = channel.isHandshakeComplete()
+                ? 0
+                : channel.handshake(event == SocketEvent.OPEN_READ, event == SocketEvent.OPEN_WRITE);
+        if (awaited == 0 && socket.isReadyForRead()) {
+            return true;
+        }
+        switch (awaited) {
+            case 0, SelectionKey.OP_READ -> socket.registerReadInterest();
+            case SelectionKey.OP_WRITE -> socket.registerWriteInterest();
+            default -> throw new IOException("The TLS handshake failed");
+        }
+        return false;
+    }
+
+    private boolean isCommand(SocketWrapperBase<NioChannel> socket) {
+        socket.getSocketBufferHandler().configureReadBufferForRead();
+        ByteBuffer received = socket.getSocketBufferHandler().getReadBuffer();
+        return commandPrefixes.stream()
+                .anyMatch(prefix -> received.remaining() >= prefix.remaining()
+                        && received.slice(received.position(), prefix.remaining())
+                                .equals(prefix));
+    }
+
+    private boolean startCommand(SocketWrapperBase<NioChannel> socket, Threads started) {
+        try {
+            started.commands().execute(() -> {
+                servingCommand.set(true);
+                process(socket, SocketEvent.OPEN_READ, false);
+            });
+            return true;
+        } catch (RejectedExecutionException busy) {
+            return false;
+        }
+    }
+
+    /** Lets Tomcat handle the event, in its pool or on this thread. */
+    private void process(SocketWrapperBase<NioChannel> socket, SocketEvent event, boolean inPool) {
+        if (!super.processSocket(socket, event, inPool)) {
+            socket.close();
+        }
+    }
+
+    private ThreadFactory named(String prefix) {
+        return new TaskThreadFactory(prefix, true, getThreadPriority());
+    }
+}

@@ -1,0 +1,45 @@
+package io.distlock.txn.autoconfigure.http.tomcat;
+
+import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
+import io.distlock.txn.autoconfigure.http.IncomingBranches;
+import java.nio.charset.StandardCharsets;
+import org.apache.coyote.http11.Http11NioProtocol;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.util.UriUtils;
+
+/** Auto-configuration that lets phase-two commands and log queries bypass the request queue of an embedded Tomcat. */
+@AutoConfiguration(after = HttpBranchAutoConfiguration.class)
+@ConditionalOnClass({Http11NioProtocol.class, TomcatServletWebServerFactory.class, UriUtils.class})
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnBean(IncomingBranches.class)
+public final class HttpBranchTomcatAutoConfiguration {
+
+    /** Tomcat creates the protocol, and sets the properties of both classes, by reflection. */
+    @Bean
+    @ConditionalOnMissingBean(name = "httpBranchTomcatCustomizer")
+    @RegisterReflection(
+            classes = {CommandProtocol.class, CommandEndpoint.class},
+            memberCategories = {MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS})
+    WebServerFactoryCustomizer<TomcatServletWebServerFactory> httpBranchTomcatCustomizer() {
+        return factory -> {
+            if (factory.getProtocol().equals(Http11NioProtocol.class.getName())) {
+                factory.setProtocol(CommandProtocol.class.getName());
+            }
+            factory.addConnectorCustomizers(connector -> {
+                if (connector.getProtocolHandler() instanceof CommandProtocol protocol) {
+                    protocol.reserveThreadsFor(UriUtils.encodePath(
+                            factory.getContextPath() + IncomingBranches.PATH, StandardCharsets.UTF_8));
+                }
+            });
+        };
+    }
+}
