@@ -119,6 +119,7 @@ public final class ServiceLogClient implements ForeignLogs {
                 runtime.keys(), "to=" + service + ";at=" + runtime.wallClock().millis() + ";n=" + nonce, line);
         return requests.send(service, new RemoteCalls.Order(method, path, signature))
                 .thenApply(response -> {
+                    runtime.keys().responded(signature, response.status());
                     LogAnswer answer = LogAnswer.read(runtime.keys(), response.outcomes(), nonce, line)
                             .orElseThrow(() -> unverified(service, response.status()));
                     logsByService.put(service, answer.log());

@@ -86,16 +86,16 @@ public final class ServiceLogServer {
         return Freshness.of(options)
                 .refusal(Instant.ofEpochMilli(Long.parseLong(fields.group("at"))), now())
                 .map(ServiceLogServer::refused)
-                .orElseGet(() -> respond(request.get(), fields.group("n"), line));
+                .orElseGet(() -> respond(request.get(), fields.group("n"), line, commands));
     }
 
-    private CompletionStage<ServeResult> respond(Request request, String nonce, String line) {
+    private CompletionStage<ServeResult> respond(Request request, String nonce, String line, List<String> commands) {
         return log.incarnation()
                 .thenCompose(mine -> mine.log().startsWith(prefix)
                         ? execute(request, mine)
                                 .<ServeResult>thenApply(answer -> new ServeResult.Answered(
                                         answer.kind() == Kind.FOREIGN ? 409 : 200,
-                                        answer.write(runtime.keys(), nonce, line)))
+                                        answer.write(runtime.keys().respondingTo(commands), nonce, line)))
                         : refused(Refusal.of(Reason.NO_SERVICE_LOG)))
                 .exceptionally(failure -> unavailable(request, line, failure));
     }

@@ -57,8 +57,9 @@ enum SignedHeader {
      * @param beside text outside of the header that the signature covers too, such as the path; may be empty
      */
     String write(RemoteKeys keys, String fields, String beside) {
-        String body = "v=1;k=" + keys.current() + ";" + fields;
-        String text = body + ";s=" + keys.sign(keys.current(), signed(body, beside));
+        String keyId = keys.current();
+        String body = "v=1;k=" + keyId + ";" + fields;
+        String text = body + ";s=" + keys.sign(keyId, signed(body, beside));
         if (text.length() > lengthMax || !form.matcher(text).matches()) {
             throw new IllegalArgumentException("Not a value of header " + header + ": " + body);
         }
@@ -89,13 +90,15 @@ enum SignedHeader {
             return new Read.Refused(Refusal.of(Reason.MALFORMED, header));
         }
         String keyId = fields.group("k");
-        if (!keys.knows(keyId)) {
-            return new Read.Refused(Refusal.of(Reason.UNKNOWN_KEY, keyId));
-        }
-        if (!keys.verify(keyId, signed(fields.group("body"), beside), fields.group("s"))) {
-            return new Read.Refused(Refusal.of(Reason.BAD_SIGNATURE, keyId));
+        if (!keys.verifyWithAny(keyId, signed(fields.group("body"), beside), fields.group("s"))) {
+            return new Read.Refused(Refusal.of(keys.knows(keyId) ? Reason.BAD_SIGNATURE : Reason.UNKNOWN_KEY, keyId));
         }
         return new Read.Verified(fields);
+    }
+
+    /** Whether a value of any kind has this key ID. Verifies nothing. */
+    static boolean namesKey(String value, String keyId) {
+        return value.startsWith("v=1;k=" + keyId + ";");
     }
 
     /** The name of the header is signed too, so that one kind does not pass for another. */

@@ -99,9 +99,14 @@ class ContextVerifierTests {
 
     @Test
     void unknownKey() {
-        RemoteKeys others = new RemoteKeys("other", Map.of("other", Clocks.SECRET));
+        RemoteKeys others = new RemoteKeys("other", Map.of("other", Clocks.OTHER_SECRET));
 
         assertThat(refusal(context("inventory").write(others))).isEqualTo(Refusal.of(Reason.UNKNOWN_KEY, "other"));
+    }
+
+    @Test
+    void knownSecretWithAnotherKeyId() {
+        assertAccepts(new RemoteKeys("other", Map.of("other", Clocks.SECRET)), Clocks.KEYS);
     }
 
     @Test

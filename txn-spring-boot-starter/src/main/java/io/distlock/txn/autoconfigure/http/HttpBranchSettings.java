@@ -4,9 +4,11 @@ import io.distlock.spring.UnresolvedPlaceholders;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.remote.RemoteKeys;
 import io.distlock.txn.remote.RemoteOptions;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param options of what is taken in
  * @param targets what is called
  */
-record HttpBranchSettings(RemoteKeys keys, Map<String, RemoteKeys> keysOf, RemoteOptions options, HttpTargets targets) {
+public record HttpBranchSettings(
+        RemoteKeys keys, Map<String, RemoteKeys> keysOf, RemoteOptions options, HttpTargets targets) {
 
     private static final String ONLY_KEY = "default";
+    private static final String OLD_KEY = "old";
     private static final String BASE64 = "base64:";
     private static final String PREFIX = "distlock.txn.http.";
 
@@ -31,12 +35,13 @@ record HttpBranchSettings(RemoteKeys keys, Map<String, RemoteKeys> keysOf, Remot
     static HttpBranchSettings of(HttpBranchProperties properties, @Nullable String application) {
         Map<String, byte[]> secrets = secrets(properties);
         String signing = signing(properties, secrets);
+        String sending = sendingId(signing, secrets);
         Map<String, RemoteKeys> keysOf = new HashMap<>();
         properties
                 .targets()
                 .forEach((name, target) -> keysOf.put(
                         name,
-                        keys(text(target.keyId()).orElse(signing), "targets.%s.key-id".formatted(name), secrets)));
+                        keys(text(target.keyId()).orElse(sending), "targets.%s.key-id".formatted(name), secrets)));
         HttpTargets targets = new HttpTargets(properties.targets().entrySet().stream()
                 .map(entry -> HttpTarget.of(entry.getKey(), entry.getValue()))
                 .toList());
@@ -49,6 +54,11 @@ record HttpBranchSettings(RemoteKeys keys, Map<String, RemoteKeys> keysOf, Remot
         requirePositive("server.queue-size", properties.server().queueSize());
         return new HttpBranchSettings(
                 keys(signing, "signing-key", secrets), Map.copyOf(keysOf), options(properties, application), targets);
+    }
+
+    /** The configured addresses of all targets. */
+    public List<URI> addresses() {
+        return targets.all().stream().map(HttpTarget::base).toList();
     }
 
     private static RemoteOptions options(HttpBranchProperties properties, @Nullable String application) {
@@ -100,6 +110,20 @@ record HttpBranchSettings(RemoteKeys keys, Map<String, RemoteKeys> keysOf, Remot
             }
             return secrets.keySet().iterator().next();
         });
+    }
+
+    /**
+     * The first step of a rotation renames the single secret to {@code old}. Instances of earlier versions find keys by ID only and may
+     * still have the single secret, so this adds its ID as an alias and starts with that. {@link RemoteKeys} switches to the configured ID
+     * for a service that rejects the alias.
+     */
+    private static String sendingId(String signing, Map<String, byte[]> secrets) {
+        byte[] old = secrets.get(OLD_KEY);
+        if (old == null || !signing.equals(OLD_KEY) || secrets.containsKey(ONLY_KEY)) {
+            return signing;
+        }
+        secrets.put(ONLY_KEY, old);
+        return ONLY_KEY;
     }
 
     private static RemoteKeys keys(String signing, String property, Map<String, byte[]> secrets) {
