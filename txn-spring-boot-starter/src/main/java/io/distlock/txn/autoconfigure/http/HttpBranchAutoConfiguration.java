@@ -23,10 +23,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -66,7 +68,8 @@ public final class HttpBranchAutoConfiguration {
             ObjectProvider<TargetAddresses> addresses,
             ObjectProvider<OrderTracing> tracing,
             ObjectProvider<CommandSender> senders,
-            PropagationPolicy policy) {
+            PropagationPolicy policy,
+            PlainTextWarning plainText) {
         SingletonSupplier<TargetAddresses> resolver =
                 SingletonSupplier.of(() -> addresses.getIfAvailable(() -> (name, configured) -> configured));
         SingletonSupplier<OrderTracing> tracer =
@@ -74,11 +77,35 @@ public final class HttpBranchAutoConfiguration {
         HttpOrders orders = new HttpOrders(
                 settings.targets(),
                 clients,
-                (target, base) -> resolver.obtain().of(target, base),
-                (target, order, sender) -> tracer.obtain().trace(target, order, sender));
+                resolver::obtain,
+                (target, order, sender) -> tracer.obtain().trace(target, order, sender),
+                plainText);
         RemoteCalls commands =
                 policy.coversAllClients() ? new RoutedCommands(settings.targets(), once(senders), orders) : orders;
         return new HttpParticipants(runtimes(settings), commands);
+    }
+
+    @Bean
+    PlainTextWarning httpBranchPlainTextWarning(HttpBranchSettings settings, HttpBranchProperties properties) {
+        return new PlainTextWarning(settings.options().service(), properties.encryptedNetwork());
+    }
+
+    /** The addresses that discovery or another transport provides are checked when they respond. */
+    @Bean
+    SmartInitializingSingleton httpBranchPlainTextCheck(
+            HttpBranchSettings settings,
+            PlainTextWarning plainText,
+            ObjectProvider<TargetAddresses> addresses,
+            ObjectProvider<CommandSender> senders,
+            PropagationPolicy policy) {
+        Predicate<HttpTarget> discovered = target ->
+                target.base().getPort() < 0 && addresses.stream().findAny().isPresent();
+        Predicate<HttpTarget> otherTransport = target -> policy.coversAllClients()
+                && target.isAddressedByName()
+                && senders.stream().anyMatch(sender -> sender.reaches(target.name()));
+        return () -> plainText.configured(settings.targets().all().stream()
+                .filter(discovered.or(otherTransport).negate())
+                .toList());
     }
 
     @Bean

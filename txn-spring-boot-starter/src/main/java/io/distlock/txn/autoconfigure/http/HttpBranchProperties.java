@@ -22,6 +22,8 @@ import org.springframework.util.unit.DataSize;
  * @param validity Maximum age of a signed message.
  * @param clockSkew Maximum clock skew between services.
  * @param rememberedCalls Maximum number of calls tracked for replay protection. Further calls are rejected until entries expire.
+ * @param encryptedNetwork Whether the network encrypts traffic between services, as a service mesh does. Disables the warning about
+ *     calls without TLS.
  * @param services Names of the services that take part in transactions; the same list can be used everywhere. Also enables
  *     propagation through OpenFeign, gRPC, client beans and circuit breakers.
  * @param targets Services that join this service's transactions, by service name.
@@ -37,6 +39,7 @@ public record HttpBranchProperties(
         @DefaultValue("30s") Duration validity,
         @DefaultValue("10s") Duration clockSkew,
         @DefaultValue("100000") int rememberedCalls,
+        @DefaultValue("false") boolean encryptedNetwork,
         @DefaultValue List<String> services,
         @DefaultValue Map<String, Target> targets,
         @DefaultValue Server server) {

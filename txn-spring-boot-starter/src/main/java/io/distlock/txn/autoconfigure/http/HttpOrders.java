@@ -10,6 +10,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Sends orders to branches in other services. No circuit breaker is in the way: an order that is held back leaves a branch in doubt.
@@ -19,14 +20,21 @@ final class HttpOrders implements RemoteCalls {
 
     private final HttpTargets targets;
     private final TargetClients clients;
-    private final TargetAddresses addresses;
+    private final Supplier<TargetAddresses> addresses;
     private final OrderTracing tracing;
+    private final PlainTextWarning plainText;
 
-    HttpOrders(HttpTargets targets, TargetClients clients, TargetAddresses addresses, OrderTracing tracing) {
+    HttpOrders(
+            HttpTargets targets,
+            TargetClients clients,
+            Supplier<TargetAddresses> addresses,
+            OrderTracing tracing,
+            PlainTextWarning plainText) {
         this.targets = targets;
         this.clients = clients;
         this.addresses = addresses;
         this.tracing = tracing;
+        this.plainText = plainText;
     }
 
     @Override
@@ -36,12 +44,16 @@ final class HttpOrders implements RemoteCalls {
     }
 
     private Answer send(HttpTarget target, Order order, Map<String, String> headers) throws Exception {
-        URI base = addresses.of(target.name(), target.base());
+        TargetAddresses instances = addresses.get();
+        URI base = instances.of(target.name(), target.base());
         try {
             return send(target, base, order, headers);
         } catch (ConnectException | HttpConnectTimeoutException e) {
+            if (instances instanceof CachedAddresses cached) {
+                cached.unreachable(target.base(), base);
+            }
             // it was not sent, so this does not repeat it
-            URI other = addresses.of(target.name(), target.base());
+            URI other = instances.of(target.name(), target.base());
             if (other.equals(base)) {
                 throw e;
             }
@@ -56,6 +68,9 @@ final class HttpOrders implements RemoteCalls {
         request.setHeader(RemoteHeaders.COMMAND, order.command());
         HttpResponse<Void> response =
                 clients.blocking(target).send(request, target.orderTimeout(), BodySubscribers.discarding());
+        if ("http".equalsIgnoreCase(base.getScheme())) {
+            plainText.responded(target.name(), base.getHost());
+        }
         return new Answer(response.statusCode(), response.headers().allValues(RemoteHeaders.OUTCOME));
     }
 }

@@ -6,7 +6,6 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -25,7 +24,6 @@ public record HttpTarget(
         Optional<String> sslBundle,
         boolean requiresTransaction) {
 
-    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,48}");
     private static final int PORT_MAX = 65_535;
     private static final String PROPERTY = "distlock.txn.http.targets.";
@@ -57,7 +55,7 @@ public record HttpTarget(
 
     /** Whether calls leave this host without TLS. */
     boolean isOpenToTheNetwork() {
-        return base.getScheme().equalsIgnoreCase("http") && !LOOPBACK.contains(String.valueOf(base.getHost()));
+        return base.getScheme().equalsIgnoreCase("http") && !PlainTextWarning.isLoopback(base.getHost());
     }
 
     /** Whether a request to the address is one to this service: scheme, host and port are the same, and the path is at or below. */

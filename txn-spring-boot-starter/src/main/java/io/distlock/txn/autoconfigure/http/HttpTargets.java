@@ -6,13 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The configured services that take part in transactions of this one. No other service receives a transaction. Immutable. */
 public final class HttpTargets {
 
-    private static final Logger log = LoggerFactory.getLogger(HttpTargets.class);
     private static final Pattern SERVICE_NAME = Pattern.compile("(?!localhost$)[\\w-]+");
 
     private final List<HttpTarget> targets;
@@ -24,16 +21,6 @@ public final class HttpTargets {
                                 -target.base().getRawPath().length())
                         .thenComparing(HttpTarget::name))
                 .toList();
-        List<String> plain = this.targets.stream()
-                .filter(HttpTarget::isOpenToTheNetwork)
-                .map(HttpTarget::name)
-                .toList();
-        if (!plain.isEmpty()) {
-            log.warn(
-                    "Transactions go to {} without TLS, so calls can be modified in transit: set"
-                            + " distlock.txn.http.targets.<name>.url to https://, unless the network encrypts",
-                    plain);
-        }
     }
 
     /** The service that a request is for. */

@@ -36,8 +36,9 @@ class HttpOrdersTests {
                     Optional.empty(),
                     false))),
             clients,
-            (target, base) -> addresses.remove(),
-            OrderTracing.NONE);
+            () -> (target, base) -> addresses.remove(),
+            OrderTracing.NONE,
+            new PlainTextWarning("shop", false));
     private Gateway living;
     private final Socket nobody = new Socket();
     private URI dead;

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http.discovery;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
+import io.distlock.txn.autoconfigure.http.HttpBranchSettings;
 import io.distlock.txn.autoconfigure.http.TargetAddresses;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,8 +24,9 @@ import org.springframework.context.annotation.Bean;
 public final class HttpBranchDiscoveryAutoConfiguration {
 
     @Bean
-    @ConditionalOnMissingBean
-    TargetAddresses httpBranchDiscoveredAddresses(ObjectProvider<DiscoveryClient> clients) {
-        return new DiscoveredAddresses(() -> clients.orderedStream().toList());
+    @ConditionalOnMissingBean(TargetAddresses.class)
+    DiscoveredAddresses httpBranchDiscoveredAddresses(
+            ObjectProvider<DiscoveryClient> clients, HttpBranchSettings settings) {
+        return new DiscoveredAddresses(() -> clients.orderedStream().toList(), settings.addresses(), System::nanoTime);
     }
 }

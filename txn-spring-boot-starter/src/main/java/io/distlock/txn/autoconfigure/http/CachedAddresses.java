@@ -1,0 +1,14 @@
+package io.distlock.txn.autoconfigure.http;
+
+import java.net.URI;
+
+/** Addresses from a cache, which can be outdated. Thread-safe. */
+public interface CachedAddresses extends TargetAddresses {
+
+    /**
+     * Reports that an address accepted no connection. May block briefly to update the cache.
+     *
+     * @param base as configured
+     */
+    void unreachable(URI base, URI address);
+}
