@@ -18,14 +18,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Connects to the logs of the other services, and probes them so that a wrong address shows before a crash needs it. Thread-safe. */
-final class ServiceLogs implements HealthDetails, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
+final class ServiceLogs
+        implements HealthDetails, ApplicationContextAware, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceLogs.class);
 
@@ -39,6 +43,7 @@ final class ServiceLogs implements HealthDetails, ApplicationListener<ContextRef
     private final ScheduledThreadPoolExecutor threads;
     private final Map<String, String> reachability = new ConcurrentSkipListMap<>();
     private final AtomicBoolean probing = new AtomicBoolean();
+    private volatile @Nullable ApplicationContext context;
 
     ServiceLogs(HttpParticipants services, String self, LogScope scope) {
         this.calls = services.orders();
@@ -70,8 +75,14 @@ final class ServiceLogs implements HealthDetails, ApplicationListener<ContextRef
     }
 
     @Override
+    public void setApplicationContext(ApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Ignores child contexts, such as those of OpenFeign, which are refreshed while this one still creates its beans. */
+    @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        if (probing.compareAndSet(false, true)) {
+        if (event.getApplicationContext().equals(context) && probing.compareAndSet(false, true)) {
             reachability.keySet().forEach(service -> probe(service, 1));
         }
     }
