@@ -22,7 +22,7 @@ record BranchServerInterceptor(ServiceBranches branches, CommandService commands
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         MethodDescriptor<Q, R> method = call.getMethodDescriptor();
         if (GrpcProtocol.isCommand(method)) {
-            return commands.start(call, headers); // signed, so it skips the application's authentication, as on HTTP
+            return commands.interceptCall(call, headers, next); // on a server that was built without the customizers
         }
         List<String> contexts = GrpcProtocol.values(headers, GrpcProtocol.CONTEXT);
         if (contexts.isEmpty()) {

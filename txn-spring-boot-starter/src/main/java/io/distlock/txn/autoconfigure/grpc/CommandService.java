@@ -5,6 +5,7 @@ import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
@@ -12,8 +13,11 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Receives commands over gRPC, so that a service needs no HTTP port. Thread-safe. */
-record CommandService(ServiceBranches branches) {
+/**
+ * Receives commands over gRPC, so that a service needs no HTTP port. As an interceptor, it handles them before any later interceptor: they
+ * are signed, so they skip the application's authentication, as on HTTP. Thread-safe.
+ */
+record CommandService(ServiceBranches branches) implements ServerInterceptor {
 
     ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(GrpcProtocol.SERVICE)
@@ -21,10 +25,13 @@ record CommandService(ServiceBranches branches) {
                 .build();
     }
 
-    /** Handles a call of {@link GrpcProtocol#COMMAND}. */
+    @Override
     @SuppressWarnings("unchecked")
-    <Q, R> ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers) {
-        return ((ServerCallHandler<Q, R>) handler()).startCall(call, headers);
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return GrpcProtocol.isCommand(call.getMethodDescriptor())
+                ? ((ServerCallHandler<Q, R>) handler()).startCall(call, headers)
+                : next.startCall(call, headers);
     }
 
     private ServerCallHandler<List<String>, List<String>> handler() {

@@ -2,14 +2,20 @@ package io.distlock.txn.autoconfigure.grpc;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
+import io.distlock.txn.autoconfigure.http.PlainTextWarning;
 import io.distlock.txn.transport.CommandSender;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.BindableService;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.ClientCalls;
 import java.util.Map;
 import java.util.Set;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -23,6 +29,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.grpc.client.GrpcChannelBuilderCustomizer;
 import org.springframework.grpc.client.GrpcChannelFactory;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.ServerBuilderCustomizer;
 
 /** Propagates transactions through the unary calls of Spring gRPC clients and servers. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
@@ -37,12 +44,16 @@ public final class GrpcBranchAutoConfiguration {
     }
 
     @Bean
-    CommandSender grpcBranchCommandSender(ObjectProvider<GrpcChannelFactory> channels, Environment environment) {
+    CommandSender grpcBranchCommandSender(
+            ObjectProvider<GrpcChannelFactory> channels, PlainTextWarning warning, Environment environment) {
         Set<String> names = Binder.get(environment)
                 .bind("spring.grpc.client.channel", Bindable.mapOf(String.class, Object.class))
                 .orElseGet(Map::of)
                 .keySet();
-        return new GrpcCommandSender(names, name -> channels.getObject().createChannel(name));
+        return new GrpcCommandSender(
+                names,
+                name -> ClientInterceptors.intercept(
+                        CommandChannel.create(channels.getObject(), name), new PlainTextDetector(name, warning)));
     }
 
     /** Only beside the application's own services: a service bean makes Spring Boot start a gRPC server. */
@@ -50,6 +61,24 @@ public final class GrpcBranchAutoConfiguration {
     @ConditionalOnBean(BindableService.class)
     BindableService grpcBranchCommandService(ServiceBranches branches) {
         return new CommandService(branches)::definition;
+    }
+
+    /** The interceptor that a server builder gets last runs first, before the global ones and those of a service. */
+    @Bean
+    @Order(Ordered.LOWEST_PRECEDENCE)
+    <T extends ServerBuilder<T>> ServerBuilderCustomizer<T> grpcBranchCommandCustomizer(ServiceBranches branches) {
+        return builder -> builder.intercept(new CommandService(branches));
+    }
+
+    /** Comes first, so that executors which the application's own customizers set remain in effect. */
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    @ConditionalOnBean(type = CommandExecutorCustomizer.PROVIDER)
+    @RegisterReflection(
+            classNames = CommandExecutorCustomizer.PROVIDER,
+            memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
+    <T extends ServerBuilder<T>> CommandExecutorCustomizer<T> grpcBranchCommandExecutorCustomizer(BeanFactory beans) {
+        return new CommandExecutorCustomizer<>(beans);
     }
 
     @Bean
