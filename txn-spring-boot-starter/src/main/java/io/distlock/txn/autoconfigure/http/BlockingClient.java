@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Sends requests for threads that wait for the whole response. The JDK's client runs without worker threads here, which saves most of its
@@ -24,7 +26,12 @@ public final class BlockingClient implements AutoCloseable {
     private final HttpClient client;
 
     public BlockingClient(HttpClient.Builder builder) {
-        this.client = builder.executor(Runnable::run).build();
+        this(executor -> builder.executor(executor).build());
+    }
+
+    /** @param builder builds the client with the given executor */
+    public BlockingClient(Function<Executor, HttpClient> builder) {
+        this.client = builder.apply(Runnable::run);
     }
 
     /**

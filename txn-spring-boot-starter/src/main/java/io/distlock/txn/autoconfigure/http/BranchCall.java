@@ -23,6 +23,7 @@ public final class BranchCall implements OutgoingBranch {
     private final HttpTarget target;
     private final Transaction transaction;
     private final OutgoingCall call;
+    private final String context;
     private final CallGuard.Permit permit;
     private final Consumer<End> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -36,6 +37,7 @@ public final class BranchCall implements OutgoingBranch {
         this.target = target;
         this.transaction = transaction;
         this.call = call;
+        this.context = call.header();
         this.permit = permit;
         this.onEnd = onEnd;
     }
@@ -43,7 +45,7 @@ public final class BranchCall implements OutgoingBranch {
     /** To be sent as {@link io.distlock.txn.remote.RemoteHeaders#CONTEXT}. */
     @Override
     public String context() {
-        return call.header();
+        return context;
     }
 
     /** The service that is called. */
@@ -51,11 +53,12 @@ public final class BranchCall implements OutgoingBranch {
         return target;
     }
 
-    /** How long the response may take: as long as the transaction lives, at the most. */
+    /** How long the response may take: until the transaction's deadline, or the target's read timeout if that is set and shorter. */
     @Override
     public Duration timeout() {
         Duration left = transaction.remaining();
-        Duration bounded = left.compareTo(target.readTimeout()) < 0 ? left : target.readTimeout();
+        Duration limit = target.readTimeout();
+        Duration bounded = limit != null && limit.compareTo(left) < 0 ? limit : left;
         return bounded.toMillis() < 1 ? Duration.ofMillis(1) : bounded;
     }
 

@@ -67,8 +67,8 @@ public record HttpBranchProperties(
      *
      * @param url Address below which requests belong to transactions; http:// and the name by default, as a load balancer may know
      *     it.
-     * @param connectTimeout Time to connect.
-     * @param readTimeout Time until a call has answered; never longer than the transaction has left.
+     * @param connectTimeout Time to connect. Defaults to the client's own, or else to 2 seconds.
+     * @param readTimeout Maximum wait for the response to a call. Defaults to the client's own. The transaction's deadline also applies.
      * @param orderTimeout Time until an order to a branch, such as to commit, has been answered.
      * @param sslBundle Name of the SSL bundle of its connections.
      * @param keyId Id of the secret that signs what is sent to it, if not the one that signs otherwise.
@@ -76,8 +76,8 @@ public record HttpBranchProperties(
      */
     public record Target(
             @Nullable String url,
-            @DefaultValue("2s") Duration connectTimeout,
-            @DefaultValue("30s") Duration readTimeout,
+            @Nullable Duration connectTimeout,
+            @Nullable Duration readTimeout,
             @DefaultValue("5s") Duration orderTimeout,
             @Nullable String sslBundle,
             @Nullable String keyId,

@@ -7,24 +7,28 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A service that takes part in transactions, and where it is. Immutable.
  *
  * @param name by which it knows itself
  * @param base without a slash at the end, query or user
+ * @param configuredConnectTimeout null if the property is not set
+ * @param readTimeout null if only the client and the transaction's deadline limit a call
  * @param sslBundle of its connections
  */
 public record HttpTarget(
         String name,
         URI base,
-        Duration connectTimeout,
-        Duration readTimeout,
+        @Nullable Duration configuredConnectTimeout,
+        @Nullable Duration readTimeout,
         Duration orderTimeout,
         Optional<String> sslBundle,
         boolean requiresTransaction) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,48}");
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int PORT_MAX = 65_535;
     private static final String PROPERTY = "distlock.txn.http.targets.";
 
@@ -46,6 +50,11 @@ public record HttpTarget(
                 settings.orderTimeout(),
                 Optional.ofNullable(settings.sslBundle()).filter(bundle -> !bundle.isBlank()),
                 settings.requireTransaction());
+    }
+
+    /** Applies where the client has no connect timeout of its own. */
+    public Duration connectTimeout() {
+        return configuredConnectTimeout != null ? configuredConnectTimeout : CONNECT_TIMEOUT;
     }
 
     /** Whether no URL is configured, so that the service is addressed by its name. */
@@ -114,8 +123,8 @@ public record HttpTarget(
         return "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
     }
 
-    private static void requirePositive(String name, String setting, Duration value) {
-        if (value.toMillis() < 1) {
+    private static void requirePositive(String name, String setting, @Nullable Duration value) {
+        if (value != null && value.toMillis() < 1) {
             throw wrong(
                     "%s%s.%s is %s, must be at least 1 ms".formatted(PROPERTY, name, setting, value),
                     "Set it to a time such as 2s.");

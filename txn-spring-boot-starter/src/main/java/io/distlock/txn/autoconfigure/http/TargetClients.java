@@ -1,29 +1,34 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLParameters;
+import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Connections to the services that take part: they follow no redirects, which would carry a transaction to wherever a response says, and
- * use no proxy of the environment. Thread-safe.
+ * Holds the connections for phase-two commands and log queries, which follow no redirects and use no proxy, and what the application's
+ * clients share to send calls. Thread-safe.
  */
 public final class TargetClients implements AutoCloseable {
 
     private final Supplier<@Nullable SslBundles> bundles;
     private final @Nullable String bundleOfClients;
-    private final Map<String, HttpClient> clients = new ConcurrentHashMap<>();
+    private final StrictMode warnings = new StrictMode(false);
     private final Map<String, BlockingClient> blockingClients = new ConcurrentHashMap<>();
     private final ExecutorService waiters = Executors.newCachedThreadPool(daemons()); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
@@ -38,11 +43,14 @@ public final class TargetClients implements AutoCloseable {
         this.bundleOfClients = bundleOfClients;
     }
 
-    /** Connections to a service, for asynchronous requests. */
-    public HttpClient of(HttpTarget target) {
-        HttpClient client =
-                clients.computeIfAbsent(target.name(), name -> builder(target).build());
+    /** Returns a client that starts no thread for each asynchronous response. */
+    public HttpClient pooled(HttpClient client) {
         return ForkJoinPool.getCommonPoolParallelism() > 1 ? client : new PooledAsyncClient(client, waiters);
+    }
+
+    /** Threads that wait for the responses to calls. */
+    public Executor waiters() {
+        return waiters;
     }
 
     /** Connections to a service, for threads that wait for the response. */
@@ -83,12 +91,6 @@ public final class TargetClients implements AutoCloseable {
             client.close();
         }
         blockingClients.clear();
-        for (Object client : clients.values()) {
-            if (client instanceof AutoCloseable closeable) {
-                closeable.close();
-            }
-        }
-        clients.clear();
     }
 
     private static ThreadFactory daemons() {
@@ -103,22 +105,34 @@ public final class TargetClients implements AutoCloseable {
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .connectTimeout(target.connectTimeout());
-        target.sslBundle()
-                .or(() -> Optional.ofNullable(bundleOfClients))
-                .ifPresent(bundle -> builder.sslContext(
-                        sslBundles(target, bundle).getBundle(bundle).createSslContext()));
+        sslBundle(target)
+                .or(() -> Optional.ofNullable(bundleOfClients)
+                        .map(bundle -> sslBundles(target, bundle).getBundle(bundle)))
+                .ifPresent(bundle -> builder.sslContext(bundle.createSslContext())
+                        .sslParameters(new SSLParameters(
+                                bundle.getOptions().getCiphers(),
+                                bundle.getOptions().getEnabledProtocols())));
         return builder;
     }
 
     /** Fails the start if a service names connections that nobody has described. */
     void requireSslBundle(HttpTarget target) {
-        target.sslBundle().ifPresent(bundle -> {
+        var unused = sslBundle(target);
+    }
+
+    /** The bundle that the target's own property names. */
+    Optional<SslBundle> sslBundle(HttpTarget target) {
+        return target.sslBundle().map(bundle -> {
             try {
-                sslBundles(target, bundle).getBundle(bundle);
+                return sslBundles(target, bundle).getBundle(bundle);
             } catch (NoSuchSslBundleException e) {
                 throw noBundle(target, bundle);
             }
         });
+    }
+
+    void warnOnce(Log logger, String problem, String remedy) {
+        warnings.report(logger, problem, remedy);
     }
 
     private SslBundles sslBundles(HttpTarget target, String bundle) {

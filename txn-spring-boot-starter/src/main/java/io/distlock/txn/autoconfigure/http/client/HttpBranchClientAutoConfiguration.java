@@ -1,10 +1,13 @@
 package io.distlock.txn.autoconfigure.http.client;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.http.DeclaredBeans;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetClients;
+import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,9 +15,16 @@ import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.restclient.RestClientCustomizer;
 import org.springframework.boot.restclient.RestTemplateCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Auto-configuration of transactions across services for {@code RestClient}, {@code RestTemplate} and HTTP services. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
@@ -50,7 +60,28 @@ public final class HttpBranchClientAutoConfiguration {
     /** Exists before most other beans, so it looks up the rest when it is needed. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static RequestFactoryBuilderPostProcessor httpBranchRequestFactoryBuilders(ObjectProvider<TargetClients> clients) {
-        return new RequestFactoryBuilderPostProcessor(clients::getObject);
+    static RequestFactoryBuilderPostProcessor httpBranchRequestFactoryBuilders(
+            ObjectProvider<TargetClients> clients, ConfigurableListableBeanFactory beans) {
+        return new RequestFactoryBuilderPostProcessor(
+                SingletonSupplier.of(() -> clients.getObject())::obtain, new DeclaredBeans(beans));
+    }
+
+    /** Spring Boot's builder classes are final, so the post-processor decorates this bean in place of one that is declared as such. */
+    @Bean
+    @Primary
+    @Conditional(OnSpecificBuilder.class)
+    @SuppressWarnings("unchecked")
+    ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> httpBranchRequestFactoryBuilder(
+            ClientHttpRequestFactoryBuilder<?> builder) {
+        return (ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory>) builder;
+    }
+
+    static final class OnSpecificBuilder implements Condition {
+
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return new DeclaredBeans(Objects.requireNonNull(context.getBeanFactory()))
+                    .needsPrimary(ClientHttpRequestFactoryBuilder.class);
+        }
     }
 }

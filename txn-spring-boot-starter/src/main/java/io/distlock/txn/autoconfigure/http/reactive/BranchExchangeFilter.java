@@ -57,7 +57,9 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
                             new OutgoingRequest(request.method().name(), request.url(), optInClient),
                             transaction(request, context))
                     .map(call -> send(call, clean, next))
-                    .orElseGet(() -> next.exchange(clean));
+                    // A request that a filter makes during another call, such as for a token, inherits that call's
+                    // context.
+                    .orElseGet(() -> next.exchange(clean).contextWrite(outer -> outer.delete(BranchCall.class)));
         });
     }
 

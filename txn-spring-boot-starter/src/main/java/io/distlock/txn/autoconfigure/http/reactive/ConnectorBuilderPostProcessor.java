@@ -1,90 +1,65 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.BranchCall;
+import io.distlock.txn.autoconfigure.http.CallTransports;
+import io.distlock.txn.autoconfigure.http.DeclaredBeans;
 import io.distlock.txn.autoconfigure.http.TargetClients;
-import java.net.URI;
-import java.net.http.HttpTimeoutException;
-import java.time.Duration;
+import java.net.http.HttpClient;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.boot.http.client.JdkHttpClientBuilder;
+import org.springframework.boot.http.client.autoconfigure.reactive.ClientHttpConnectorBuilderCustomizer;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
-import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.boot.http.client.reactive.JdkClientHttpConnectorBuilder;
 import org.springframework.http.HttpHeaders;
-import org.springframework.http.HttpMethod;
 import org.springframework.http.client.reactive.ClientHttpConnector;
-import org.springframework.http.client.reactive.ClientHttpRequest;
-import org.springframework.http.client.reactive.ClientHttpResponse;
-import org.springframework.http.client.reactive.ClientHttpResponseDecorator;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * Lets all that Boot builds a {@code WebClient} with send the calls of transactions over connections that follow no redirects. Thread-safe.
- */
-final class ConnectorBuilderPostProcessor implements BeanPostProcessor {
-
-    private final Supplier<TargetClients> clients;
-
-    ConnectorBuilderPostProcessor(Supplier<TargetClients> clients) {
-        this.clients = clients;
-    }
+/** Makes clients that Spring Boot builds use {@link BranchConnector}. Beans of a more specific type stay as they are. Thread-safe. */
+record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBeans beans)
+        implements BeanPostProcessor {
 
     @Override
-    public Object postProcessAfterInitialization(Object bean, String beanName) {
-        if (!(bean instanceof ClientHttpConnectorBuilder<?> builder)) {
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof ClientHttpConnectorBuilder<?> builder)
+                || !beans.isDeclaredAs(name, ClientHttpConnectorBuilder.class)) {
             return bean;
         }
-        ClientHttpConnectorBuilder<ClientHttpConnector> ours =
-                settings -> new BranchConnector(builder.build(settings), clients);
-        return ours;
+        Function<HttpClientSettings, ClientHttpConnector> connectors = connectors(builder, name);
+        ClientHttpConnectorBuilder<ClientHttpConnector> decorated = settings -> {
+            ClientHttpConnector connector = builder.build(settings);
+            return new BranchConnector(connector, new CallTransports<>(clients, settings, connectors, connector));
+        };
+        return decorated;
     }
 
-    private record BranchConnector(ClientHttpConnector delegate, Supplier<TargetClients> clients)
-            implements ClientHttpConnector {
-
-        @Override
-        public Mono<ClientHttpResponse> connect(
-                HttpMethod method, URI uri, Function<? super ClientHttpRequest, Mono<Void>> callback) {
-            return Mono.deferContextual(context -> context.<BranchCall>getOrEmpty(BranchCall.class)
-                    .map(this::connector)
-                    .orElse(delegate)
-                    .connect(method, uri, callback));
+    private Function<HttpClientSettings, ClientHttpConnector> connectors(
+            ClientHttpConnectorBuilder<?> builder, String name) {
+        if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
+            return builder::build;
         }
-
-        private ClientHttpConnector connector(BranchCall call) {
-            JdkClientHttpConnector connector =
-                    new JdkClientHttpConnector(clients.get().of(call.target()));
-            connector.setReadTimeout(call.timeout());
-            Duration timeout = call.timeout();
-            return (method, uri, callback) -> connector
-                    .connect(method, uri, request -> {
-                        // The application's connector may decompress responses; this one cannot.
-                        request.beforeCommit(() ->
-                                Mono.fromRunnable(() -> request.getHeaders().remove(HttpHeaders.ACCEPT_ENCODING)));
-                        return callback.apply(request);
-                    })
-                    .elapsed()
-                    .map(response -> new BoundedResponse(response.getT2(), timeout.minusMillis(response.getT1())));
+        if (beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class)) {
+            return this::pooledConnector;
         }
+        return jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER))::build;
     }
 
-    /** The read timeout of the JDK's client ends with the headers. */
-    static final class BoundedResponse extends ClientHttpResponseDecorator {
-
-        private final Duration left;
-
-        BoundedResponse(ClientHttpResponse response, Duration left) {
-            super(response);
-            this.left = left.isNegative() ? Duration.ZERO : left;
-        }
-
-        @Override
-        public Flux<DataBuffer> getBody() {
-            return super.getBody()
-                    .takeUntilOther(Mono.delay(left)
-                            .then(Mono.error(() -> new HttpTimeoutException("The response body timed out"))));
-        }
+    /** Has the settings of Spring Boot's default connector, but starts no thread for each response. */
+    private ClientHttpConnector pooledConnector(HttpClientSettings settings) {
+        HttpClient client = new JdkHttpClientBuilder()
+                .withCustomizer(builder -> builder.version(HttpClient.Version.HTTP_1_1))
+                .build(settings.withReadTimeout(null));
+        JdkClientHttpConnector connector =
+                new JdkClientHttpConnector(clients.get().pooled(client));
+        Optional.ofNullable(settings.readTimeout()).ifPresent(connector::setReadTimeout);
+        return (method, uri, callback) -> connector.connect(method, uri, request -> {
+            // This connector cannot decompress responses.
+            request.beforeCommit(
+                    () -> Mono.fromRunnable(() -> request.getHeaders().remove(HttpHeaders.ACCEPT_ENCODING)));
+            return callback.apply(request);
+        });
     }
 }

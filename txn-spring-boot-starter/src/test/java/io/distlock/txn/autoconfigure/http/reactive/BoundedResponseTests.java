@@ -3,7 +3,7 @@ package io.distlock.txn.autoconfigure.http.reactive;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.TestTimeout;
-import io.distlock.txn.autoconfigure.http.reactive.ConnectorBuilderPostProcessor.BoundedResponse;
+import io.distlock.txn.autoconfigure.http.reactive.BranchConnector.BoundedResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

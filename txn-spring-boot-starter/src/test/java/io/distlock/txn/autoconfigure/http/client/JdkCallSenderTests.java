@@ -7,39 +7,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.txn.autoconfigure.http.BlockingClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.mock.http.client.MockClientHttpRequest;
 
-class BranchRequestTests {
+class JdkCallSenderTests {
 
-    private final BlockingClient client =
-            new BlockingClient(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
+    private final JdkCallSender sender = new JdkCallSender(HttpClientSettings.defaults());
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-    BranchRequestTests() throws IOException {}
+    JdkCallSenderTests() throws IOException {}
 
     @AfterEach
     void stop() throws Exception {
         server.stop(0);
-        client.close();
+        sender.destroy();
     }
 
     @Test
     void largeBodyTravelsBothWaysAndIsDecompressed() throws IOException {
         String text = "книга ".repeat(200_000);
-        BranchRequest request = requestTo(TestTimeout.LIMIT, exchange -> {
+        MockClientHttpRequest request = requestTo(exchange -> {
             byte[] received = exchange.getRequestBody().readAllBytes();
             exchange.getResponseHeaders().add("Content-Encoding", "gzip");
             exchange.getResponseHeaders()
@@ -51,9 +50,8 @@ class BranchRequestTests {
         });
         request.getHeaders().add("Tenant", "north");
         request.getHeaders().add("Connection", "keep-alive");
-        request.getBody().write(text.getBytes(UTF_8));
 
-        try (ClientHttpResponse response = request.execute()) {
+        try (ClientHttpResponse response = sender.send(request, text.getBytes(UTF_8), TestTimeout.LIMIT)) {
             assertThat(response.getStatusText()).isEqualTo("Created");
             assertThat(response.getHeaders().get("Tenant")).containsExactly("north");
             assertThat(response.getHeaders().get("Content-Encoding")).isNull();
@@ -63,22 +61,21 @@ class BranchRequestTests {
 
     @Test
     void bodyThatNeverEndsTimesOut() {
-        BranchRequest request = requestTo(Duration.ofMillis(500), exchange -> {
+        MockClientHttpRequest request = requestTo(exchange -> {
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write('a');
             exchange.getResponseBody().flush();
         });
 
-        assertThatThrownBy(request::execute).isInstanceOf(HttpTimeoutException.class);
+        assertThatThrownBy(() -> sender.send(request, new byte[0], Duration.ofMillis(500)))
+                .isInstanceOf(HttpTimeoutException.class);
     }
 
-    private BranchRequest requestTo(Duration timeout, HttpHandler handler) {
+    private MockClientHttpRequest requestTo(HttpHandler handler) {
         server.createContext("/", handler);
         server.start();
-        return new BranchRequest(
-                client,
+        return new MockClientHttpRequest(
                 HttpMethod.POST,
-                URI.create("http://localhost:" + server.getAddress().getPort()),
-                timeout);
+                URI.create("http://localhost:" + server.getAddress().getPort()));
     }
 }

@@ -1,0 +1,73 @@
+package io.distlock.txn.autoconfigure.http;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.boot.http.client.HttpRedirects;
+
+/**
+ * Builds the transports that send one client's calls within transactions. They have the client's settings, except that they follow no
+ * redirects, which would forward the signed context, and that the properties of a target take precedence. Thread-safe.
+ *
+ * @param <T> a request factory or connector
+ */
+public final class CallTransports<T> {
+
+    private static final Log logger = LogFactory.getLog(CallTransports.class);
+
+    private final Supplier<TargetClients> clients;
+    private final HttpClientSettings settings;
+    private final Function<HttpClientSettings, T> builder;
+    private final T original;
+    private final Map<HttpClientSettings, T> built = new ConcurrentHashMap<>();
+
+    /** The original transport of the client sends the calls if the builder rejects their settings. */
+    public CallTransports(
+            Supplier<TargetClients> clients,
+            @Nullable HttpClientSettings settings,
+            Function<HttpClientSettings, T> builder,
+            T original) {
+        this.clients = clients;
+        this.settings = Objects.requireNonNullElse(settings, HttpClientSettings.defaults());
+        this.builder = builder;
+        this.original = original;
+    }
+
+    public T of(HttpTarget target) {
+        HttpClientSettings overrides = HttpClientSettings.defaults()
+                .withRedirects(HttpRedirects.DONT_FOLLOW)
+                .withTimeouts(target.configuredConnectTimeout(), target.readTimeout())
+                .withSslBundle(clients.get().sslBundle(target).orElse(null));
+        HttpClientSettings fallbacks = HttpClientSettings.defaults().withConnectTimeout(target.connectTimeout());
+        return built.computeIfAbsent(overrides.orElse(settings).orElse(fallbacks), this::build);
+    }
+
+    /** The transports that were built for calls, which their owner releases. */
+    public Collection<T> built() {
+        return built.values().stream()
+                .filter(transport -> !transport.equals(original))
+                .toList();
+    }
+
+    private T build(HttpClientSettings ofCalls) {
+        try {
+            return builder.apply(ofCalls);
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            clients.get()
+                    .warnOnce(
+                            logger,
+                            ("The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These"
+                                            + " calls may follow redirects, and ignore the target's ssl-bundle and connect-timeout.")
+                                    .formatted(e.getMessage()),
+                            "Use one of Spring Boot's builders, such as jdk(), or disable redirects in your own.");
+            return original;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.distlock.txn.autoconfigure.http.client;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpResponse;
+
+/**
+ * Sends calls through any request factory. Another thread waits for the response, because a factory takes no timeout for a single request,
+ * and socket reads ignore interrupts. Thread-safe.
+ */
+record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) implements CallSender {
+
+    @Override
+    public ClientHttpResponse send(HttpRequest request, byte[] body, Duration timeout) throws IOException {
+        ClientHttpRequest copy = copy(request, body);
+        FutureTask<ClientHttpResponse> exchange = new FutureTask<>(() -> exchange(copy));
+        threads.execute(exchange);
+        try {
+            return exchange.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new HttpTimeoutException("No complete response within %d ms".formatted(timeout.toMillis()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Request was interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } finally {
+            exchange.cancel(true);
+        }
+    }
+
+    @Override
+    public void destroy() throws Exception {
+        if (factory instanceof DisposableBean disposable) {
+            disposable.destroy();
+        }
+    }
+
+    private ClientHttpRequest copy(HttpRequest request, byte[] body) throws IOException {
+        ClientHttpRequest copy = factory.createRequest(request.getURI(), request.getMethod());
+        copy.getHeaders().addAll(request.getHeaders());
+        copy.getAttributes().putAll(request.getAttributes());
+        if (body.length > 0 && copy instanceof StreamingHttpOutputMessage streaming) {
+            streaming.setBody(body);
+        } else if (body.length > 0) {
+            copy.getBody().write(body);
+        }
+        return copy;
+    }
+
+    private static ClientHttpResponse exchange(ClientHttpRequest request) throws IOException {
+        try (ClientHttpResponse response = request.execute()) {
+            return new BufferedCallResponse(
+                    response.getStatusCode(),
+                    response.getStatusText(),
+                    response.getHeaders(),
+                    new ByteArrayInputStream(body(response)));
+        }
+    }
+
+    /** {@code HttpURLConnection} throws instead of returning the empty body of an error. */
+    private static byte[] body(ClientHttpResponse response) throws IOException {
+        return response.getHeaders().getContentLength() == 0
+                ? new byte[0]
+                : response.getBody().readAllBytes();
+    }
+}

@@ -1,0 +1,111 @@
+package io.distlock.txn.autoconfigure.http.client;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsServer;
+import io.distlock.txn.remote.RemoteHeaders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Records requests, and never votes. It echoes {@code /echo}, redirects {@code /moved}, does not find {@code /missing}, never responds to
+ * {@code /silent}, and never ends {@code /endless}.
+ */
+final class StubServer implements AutoCloseable {
+
+    private final List<Received> received = new CopyOnWriteArrayList<>();
+    private final HttpServer server;
+
+    private StubServer(HttpServer server) throws IOException {
+        this.server = server;
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    static StubServer plain() {
+        try {
+            return new StubServer(HttpServer.create());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static StubServer secure(SSLContext context) throws IOException {
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        return new StubServer(server);
+    }
+
+    InetSocketAddress address() {
+        return server.getAddress();
+    }
+
+    String url() {
+        return "%s://127.0.0.1:%d"
+                .formatted(
+                        server instanceof HttpsServer ? "https" : "http",
+                        address().getPort());
+    }
+
+    List<Received> requests(String pathPrefix) {
+        return received.stream()
+                .filter(request -> request.path().startsWith(pathPrefix))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        String path = exchange.getRequestURI().getPath();
+        String protocol =
+                exchange instanceof HttpsExchange tls ? tls.getSSLSession().getProtocol() : "";
+        received.add(new Received(path, exchange.getRequestHeaders(), protocol));
+        switch (path) {
+            case "/silent" -> {}
+            case "/echo" -> {
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+                exchange.close();
+            }
+            case "/missing" -> {
+                exchange.sendResponseHeaders(404, -1);
+                exchange.close();
+            }
+            case "/endless" -> {
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write('a');
+                exchange.getResponseBody().flush();
+            }
+            default -> {
+                exchange.getResponseHeaders().add("Location", "/elsewhere");
+                exchange.sendResponseHeaders(path.equals("/moved") ? 303 : 200, -1);
+                exchange.close();
+            }
+        }
+    }
+
+    record Received(String path, Headers headers, String tlsProtocol) {
+
+        boolean hasTransaction() {
+            return headers.containsKey(RemoteHeaders.CONTEXT);
+        }
+
+        /** A client that buffers a body of unknown length sends its length. */
+        boolean isStreamed() {
+            return "chunked".equals(headers.getFirst("Transfer-Encoding"));
+        }
+    }
+}
