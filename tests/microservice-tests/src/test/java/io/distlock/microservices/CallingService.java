@@ -30,7 +30,12 @@ import org.springframework.web.service.registry.ImportHttpServices;
 /** An initiating service with every kind of client, declared as Spring Cloud applications declare them. */
 @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
 @EnableFeignClients(
-        clients = {CallingService.Stock.class, CallingService.ThirdParty.class, CallingService.StockByUrl.class})
+        clients = {
+            CallingService.Stock.class,
+            CallingService.ThirdParty.class,
+            CallingService.StockByUrl.class,
+            CallingService.StockInstance.class
+        })
 @ImportHttpServices(group = "stock", types = CallingService.StockExchange.class)
 @Import({CallingService.Fallback.class, InProcessTransport.class})
 @SuppressWarnings("removal") // RestTemplate
@@ -136,6 +141,14 @@ class CallingService {
     /** Has the name of a target, but not its address. */
     @FeignClient(name = "stock", contextId = "stock-by-url", url = "${third-party.url}")
     interface StockByUrl {
+
+        @PostMapping("/calls/{id}")
+        String record(@PathVariable String id);
+    }
+
+    /** Has its own name, and the address that the registry lists for an instance of a target. */
+    @FeignClient(name = "stock-client", url = "${stock-instance.url}")
+    interface StockInstance {
 
         @PostMapping("/calls/{id}")
         String record(@PathVariable String id);

@@ -73,7 +73,8 @@ class TransportContractIT {
 
     private static ConfigurableApplicationContext startOrder(String... properties) {
         Stream<String> common = Stream.of(
-                "third-party.url=" + Cluster.address(stock),
+                "third-party.url=http://localhost:" + Cluster.address(stock).getPort(), // the registry has 127.0.0.1
+                "stock-instance.url=" + Cluster.address(stock),
                 "spring.grpc.client.channel.account.target=static://127.0.0.1:"
                         + account.getBean(GrpcServerLifecycle.class).getPort(),
                 "spring.cloud.openfeign.circuitbreaker.enabled=true",
@@ -274,6 +275,30 @@ class TransportContractIT {
                 .hasStackTraceContaining("Set distlock.txn.http.targets.stock.url");
 
         assertThat(rows(Client.FEIGN)).isZero();
+    }
+
+    @Test
+    void callToARegisteredInstanceIsABranch() throws Exception {
+        CallingService.StockInstance instance = order.getBean(CallingService.StockInstance.class);
+
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    instance.record("undone" + id);
+                    throw new IllegalStateException("order failed");
+                }))
+                .hasMessage("order failed");
+        inTransaction(() -> instance.record(id));
+
+        cluster.awaitNothingPrepared();
+        assertThat(rows(Client.FEIGN)).isOne();
+    }
+
+    @Test
+    void callToAThirdPartyWarnsEvenFromABreakerThread(CapturedOutput output) throws Exception {
+        inTransaction(
+                () -> assertThat(order.getBean(CallingService.ThirdParty.class).record(id))
+                        .isEqualTo(id));
+
+        assertThat(output).containsPattern("WARN.*Transaction 'order' sends POST to http://localhost:");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.CallGuard.Permit;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.OutgoingCalls;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class BranchCaller {
 
     private final HttpTargets targets;
+    private final TargetInstances instances;
     private final Map<String, OutgoingCalls> calls;
     private final Supplier<TransactionCoordinator> coordinator;
     private final Supplier<List<CallGuard>> guards;
@@ -33,6 +35,7 @@ public final class BranchCaller {
 
     BranchCaller(
             HttpTargets targets,
+            TargetInstances instances,
             Map<String, OutgoingCalls> calls,
             Supplier<TransactionCoordinator> coordinator,
             Supplier<List<CallGuard>> guards,
@@ -40,6 +43,7 @@ public final class BranchCaller {
             PropagationPolicy policy,
             LongSupplier nanoTime) {
         this.targets = targets;
+        this.instances = instances;
         this.calls = Map.copyOf(calls);
         this.coordinator = coordinator;
         this.guards = guards;
@@ -92,22 +96,33 @@ public final class BranchCaller {
 
     /** As {@link #open(OutgoingRequest)}, for a transaction that was captured earlier. */
     public Optional<BranchCall> open(OutgoingRequest request, Optional<Transaction> own) {
-        Optional<HttpTarget> addressed = targets.of(request.uri());
-        if (addressed.isPresent()) {
-            return open(addressed.get(), own, request.optInClient(), request.isSafe());
+        return open(request, route(request, own), own);
+    }
+
+    /**
+     * Determines whether a request of this thread can be sent without {@link #open(OutgoingRequest)}, because it cannot be a branch. Such a
+     * request is checked and reported in the same way.
+     */
+    public boolean admitsDirectly(OutgoingRequest request) {
+        Optional<Transaction> own = current();
+        Optional<Route> route = route(request, own);
+        if (route.isPresent() && hasTransaction(own)) {
+            return false;
         }
-        Optional<HttpTarget> named = targets.ofLoadBalanced(request.uri());
-        if (named.isPresent()) {
-            return open(named.get(), own, Optional.of("a load balancer"), request.isSafe());
-        }
-        HttpTargets.serviceName(request.uri()).ifPresent(service -> reportEscape(service, own));
-        return Optional.empty();
+        return open(request, route, own).isEmpty();
+    }
+
+    /** Reports a request of this thread that no interceptor will see, if it should have been a branch. */
+    public void reportMissed(OutgoingRequest request) {
+        currentOrCarried().ifPresent(transaction -> route(request, Optional.of(transaction))
+                .ifPresent(route ->
+                        policy.missedInterceptor(transaction, route.target().name())));
     }
 
     Optional<BranchCall> open(String service, boolean safe) {
         Optional<HttpTarget> target = targets.find(service);
         if (target.isEmpty()) {
-            reportEscape(service, current());
+            currentOrCarried().ifPresent(transaction -> reportEscape(service, transaction));
         }
         return target.flatMap(found -> open(found, current(), Optional.of("an RPC client"), safe));
     }
@@ -135,14 +150,50 @@ public final class BranchCaller {
         return Optional.empty();
     }
 
-    private void reportEscape(String service, Optional<Transaction> own) {
-        own.or(this::currentOrCarried).ifPresent(transaction -> {
-            if (isTarget(service)) {
-                policy.otherAddress(transaction, service);
-            } else {
-                policy.unknownService(transaction, service);
-            }
-        });
+    private Optional<BranchCall> open(OutgoingRequest request, Optional<Route> route, Optional<Transaction> own) {
+        if (route.isEmpty()) {
+            own.or(this::currentOrCarried).ifPresent(transaction -> reportEscape(request, transaction));
+        }
+        return route.flatMap(found -> open(found.target(), own, found.optInClient(), request.isSafe()));
+    }
+
+    /** Asks the registry only about a request that would otherwise be reported as escaping. */
+    private Optional<Route> route(OutgoingRequest request, Optional<Transaction> own) {
+        URI uri = request.uri();
+        return targets.of(uri)
+                .map(target -> new Route(target, request.optInClient()))
+                .or(() -> targets.ofLoadBalanced(uri).map(target -> new Route(target, Optional.of("a load balancer"))))
+                .or(() -> hasTransaction(own) && needsRollback(request)
+                        ? targets.ofInstance(uri, instances)
+                                .map(target -> new Route(target, Optional.of("the address of an instance")))
+                        : Optional.empty());
+    }
+
+    private boolean hasTransaction(Optional<Transaction> own) {
+        return own.isPresent() || carried.get() != null;
+    }
+
+    /** The cancel method of a step undoes what the step requests. */
+    private static boolean needsRollback(OutgoingRequest request) {
+        return !request.isSafe() && !RunningStep.isActive();
+    }
+
+    private void reportEscape(OutgoingRequest request, Transaction transaction) {
+        Optional<String> service = HttpTargets.serviceName(request.uri())
+                .or(() -> request.clientName().filter(name -> isTarget(name) && !hostsTarget(request.uri())));
+        if (service.isPresent()) {
+            reportEscape(service.get(), transaction);
+        } else if (needsRollback(request)) {
+            policy.unlistedAddress(transaction, request);
+        }
+    }
+
+    private void reportEscape(String service, Transaction transaction) {
+        if (isTarget(service)) {
+            policy.otherAddress(transaction, service);
+        } else {
+            policy.unknownService(transaction, service);
+        }
     }
 
     private BranchCall open(HttpTarget target, Transaction transaction) {
@@ -182,6 +233,9 @@ public final class BranchCaller {
     private void ended(HttpTarget target, End end, Duration duration) {
         listeners.get().forEach(listener -> listener.called(target.name(), end, duration));
     }
+
+    /** @param optInClient see {@link OutgoingRequest} */
+    private record Route(HttpTarget target, Optional<String> optInClient) {}
 
     private record Permits(List<Permit> all) implements Permit {
 

@@ -137,12 +137,14 @@ public final class HttpBranchAutoConfiguration {
             HttpBranchSettings settings,
             ObjectProvider<TransactionCoordinator> coordinator,
             PropagationPolicy policy,
+            ObjectProvider<TargetInstances> instances,
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
         Map<String, OutgoingCalls> calls = new HashMap<>();
         runtimes(settings).forEach((target, runtime) -> calls.put(target, new OutgoingCalls(runtime)));
         return new BranchCaller(
                 settings.targets(),
+                service -> instances.getIfAvailable(() -> TargetInstances.NONE).of(service),
                 calls,
                 SingletonSupplier.of(() -> coordinator.getObject())::obtain,
                 once(guards),

@@ -76,6 +76,18 @@ public record HttpTarget(
                 && coversPath(uri.getRawPath() == null ? "" : uri.getRawPath());
     }
 
+    /** Whether a request goes to an instance that the registry lists for this service. A URL with a port identifies one server instead. */
+    boolean coversInstance(URI uri, TargetInstances instances) {
+        return base.getPort() < 0
+                && uri.getHost() != null
+                && ("https".equalsIgnoreCase(uri.getScheme())
+                        || base.getScheme().equalsIgnoreCase(uri.getScheme()))
+                && coversPath(uri.getRawPath() == null ? "" : uri.getRawPath())
+                && instances.of(base.getHost()).stream()
+                        .anyMatch(instance ->
+                                uri.getHost().equalsIgnoreCase(instance.getHost()) && port(uri) == port(instance));
+    }
+
     private boolean coversPath(String path) {
         String mine = base.getRawPath();
         if (mine.isEmpty()) {

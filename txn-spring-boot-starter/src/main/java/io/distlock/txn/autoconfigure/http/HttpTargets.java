@@ -28,6 +28,13 @@ public final class HttpTargets {
         return targets.stream().filter(target -> target.covers(uri)).findFirst();
     }
 
+    /** The service that has a registered instance at the address of a request. */
+    Optional<HttpTarget> ofInstance(URI uri, TargetInstances instances) {
+        return targets.stream()
+                .filter(target -> target.coversInstance(uri, instances))
+                .findFirst();
+    }
+
     /** Discovery services ignore the case of names. */
     Optional<HttpTarget> find(String name) {
         return targets.stream()

@@ -9,12 +9,23 @@ import java.util.Set;
  *
  * @param optInClient describes the client if it propagates transactions only with {@code distlock.txn.http.services}; empty for the
  *     clients from Spring Boot's builders, which always do
+ * @param clientName names the service that the client is declared for, if it has such a name
  */
-public record OutgoingRequest(String method, URI uri, Optional<String> optInClient) {
+public record OutgoingRequest(String method, URI uri, Optional<String> optInClient, Optional<String> clientName) {
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
+    public OutgoingRequest(String method, URI uri, Optional<String> optInClient) {
+        this(method, uri, optInClient, Optional.empty());
+    }
+
     boolean isSafe() {
         return SAFE_METHODS.contains(method);
+    }
+
+    /** Scheme, host and port, without the parts of the URI that can contain credentials. */
+    String origin() {
+        String authority = String.valueOf(uri.getRawAuthority());
+        return uri.getScheme() + "://" + authority.substring(authority.lastIndexOf('@') + 1);
     }
 }

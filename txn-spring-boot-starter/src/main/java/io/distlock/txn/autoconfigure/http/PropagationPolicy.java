@@ -3,6 +3,9 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Transaction;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
@@ -16,8 +19,12 @@ public final class PropagationPolicy {
     private static final String LEAVE =
             "If that is intended, make the call in a method with @DistributedTransaction(propagation = NOT_SUPPORTED).";
 
+    private static final int ADDRESSES_PER_METHOD_MAX = 10;
+    private static final int METHODS_MAX = 1_000;
+
     private final boolean coversAllClients;
     private final StrictMode strict;
+    private final Map<String, Set<String>> reportedAddresses = new ConcurrentHashMap<>();
 
     PropagationPolicy(HttpBranchProperties properties, StrictMode strict) {
         this.coversAllClients = strict.isEnabled() || !properties.services().isEmpty();
@@ -29,7 +36,7 @@ public final class PropagationPolicy {
     }
 
     /** Reports a call that reaches a service at an address other than its configured one. */
-    public void otherAddress(Transaction transaction, String service) {
+    void otherAddress(Transaction transaction, String service) {
         report(
                 transaction,
                 "calls service '%s' at an address that is not its configured one".formatted(service),
@@ -42,6 +49,29 @@ public final class PropagationPolicy {
                 transaction,
                 "calls service '%s', which is not configured as a participant".formatted(service),
                 "Add it to distlock.txn.http.services. " + LEAVE);
+    }
+
+    /** Only warns, because a correct method can call a third party. */
+    void unlistedAddress(Transaction transaction, OutgoingRequest request) {
+        if (reportedAddresses.size() >= METHODS_MAX) {
+            reportedAddresses.clear();
+        }
+        String method = transaction.options().name();
+        Set<String> reported = reportedAddresses.computeIfAbsent(method, any -> ConcurrentHashMap.newKeySet());
+        if (reported.size() < ADDRESSES_PER_METHOD_MAX && reported.add(request.origin())) {
+            logger.warn(
+                    ("Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that"
+                                    + " call. If that is one of your services, add it to distlock.txn.http.services and set"
+                                    + " distlock.txn.http.targets.<name>.url to this address. Call a third party from a @Try method. %s")
+                            .formatted(method, request.method(), request.origin(), LEAVE));
+        }
+    }
+
+    void missedInterceptor(Transaction transaction, String service) {
+        report(
+                transaction,
+                "calls service '%s' through a RestTemplate whose interceptors were removed".formatted(service),
+                "Do not call setInterceptors with an empty list after startup.");
     }
 
     void uncoveredClient(Transaction transaction, String service, String client) {

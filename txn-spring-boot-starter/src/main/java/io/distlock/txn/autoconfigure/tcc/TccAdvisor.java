@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.tcc.TccAnnotations;
 import io.distlock.txn.tcc.TccBean;
 import io.distlock.txn.tcc.TryAttempts;
@@ -77,7 +78,7 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
     private static @Nullable Object proceed(MethodInvocation invocation, @Nullable Object[] arguments)
             throws Exception {
         ((ProxyMethodInvocation) invocation).setArguments(arguments);
-        try {
+        try (TransactionCoordinator.Scope step = RunningStep.enter()) {
             return invocation.proceed();
         } catch (Exception | Error e) {
             throw e;

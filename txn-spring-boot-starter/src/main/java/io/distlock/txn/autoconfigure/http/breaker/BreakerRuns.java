@@ -5,6 +5,7 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.PropagationPolicy;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
@@ -46,6 +47,7 @@ public final class BreakerRuns {
         private final Transaction transaction;
         private final boolean rollsBack;
         private final Thread origin = Thread.currentThread();
+        private final boolean isInStep = RunningStep.isActive();
         private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.PENDING);
 
         private Run(String breaker, Transaction transaction, boolean rollsBack) {
@@ -57,7 +59,7 @@ public final class BreakerRuns {
         /** Runs the guarded work, on whichever thread the breaker chose. */
         <T extends @Nullable Object> T execute(Supplier<T> work) {
             started();
-            try {
+            try (TransactionCoordinator.Scope step = RunningStep.resume(isInStep)) {
                 return Thread.currentThread().equals(origin) ? work.get() : caller.carrying(transaction, work);
             } catch (RuntimeException e) {
                 failed();

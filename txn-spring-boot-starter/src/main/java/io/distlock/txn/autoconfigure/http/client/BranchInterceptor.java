@@ -7,14 +7,18 @@ import io.distlock.txn.autoconfigure.http.TargetClients;
 import io.distlock.txn.autoconfigure.http.TargetClients.Sending;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Makes requests to configured services branches of the transaction of the calling thread. Other requests are sent without it. Thread-safe.
@@ -27,16 +31,54 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
     private final Supplier<TargetClients> clients;
     private final Optional<String> optInClient;
 
-    /** For the clients from Spring Boot's builders. */
-    BranchInterceptor(BranchCaller caller, TargetClients clients) {
-        this(() -> caller, () -> clients, Optional.empty());
-    }
-
     /** @param optInClient see {@link OutgoingRequest} */
-    BranchInterceptor(Supplier<BranchCaller> caller, Supplier<TargetClients> clients, Optional<String> optInClient) {
+    private BranchInterceptor(
+            Supplier<BranchCaller> caller, Supplier<TargetClients> clients, Optional<String> optInClient) {
         this.caller = caller;
         this.clients = clients;
         this.optInClient = optInClient;
+    }
+
+    /** Returns an interceptor for the clients from Spring Boot's builders. It looks the beans up at first use. */
+    static BranchInterceptor of(ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+        return new BranchInterceptor(
+                SingletonSupplier.of(() -> caller.getObject())::obtain,
+                SingletonSupplier.of(() -> clients.getObject())::obtain,
+                Optional.empty());
+    }
+
+    /** Returns an interceptor for a client that propagates only with {@code distlock.txn.http.services}. */
+    BranchInterceptor optIn(String client) {
+        return new BranchInterceptor(caller, clients, Optional.of(client));
+    }
+
+    BranchInterceptor ofBean(String name) {
+        return optIn("bean '%s'".formatted(name));
+    }
+
+    /** Returns the interceptor that takes this one's place if the application removes it. */
+    BranchInterceptor restored() {
+        return optInClient.isPresent() ? this : optIn("a client whose interceptors were replaced");
+    }
+
+    /** Becomes the first of the chain, unless it has one already. The one for Spring Boot's builders replaces any other. */
+    void addTo(List<ClientHttpRequestInterceptor> chain) {
+        if (optInClient.isEmpty()) {
+            chain.removeIf(BranchInterceptor.class::isInstance);
+        }
+        if (chain.stream().noneMatch(BranchInterceptor.class::isInstance)) {
+            chain.add(0, this);
+        }
+    }
+
+    /** See {@link BranchCaller#admitsDirectly}. */
+    boolean admitsDirectly(HttpMethod method, URI uri) {
+        return caller.get().admitsDirectly(describe(method, uri));
+    }
+
+    /** See {@link BranchCaller#reportMissed}. */
+    void reportMissed(HttpRequest request) {
+        caller.get().reportMissed(describe(request.getMethod(), request.getURI()));
     }
 
     @Override
@@ -48,8 +90,7 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
         }
         // one that was copied from somewhere would take a stranger in
         request.getHeaders().remove(RemoteHeaders.CONTEXT);
-        Optional<BranchCall> call =
-                caller.get().open(new OutgoingRequest(request.getMethod().name(), request.getURI(), optInClient));
+        Optional<BranchCall> call = caller.get().open(describe(request.getMethod(), request.getURI()));
         return call.isPresent() ? send(call.get(), request, body, execution) : execution.execute(request, body);
     }
 
@@ -57,6 +98,10 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
+    }
+
+    private OutgoingRequest describe(HttpMethod method, URI uri) {
+        return new OutgoingRequest(method.name(), uri, optInClient);
     }
 
     private ClientHttpResponse send(

@@ -36,25 +36,26 @@ public final class HttpBranchClientAutoConfiguration {
     /** First, so that it sees the name of a service before a load balancer has made an address of it. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
-    RestClientCustomizer httpBranchRestClientCustomizer(BranchCaller caller, TargetClients clients) {
-        BranchInterceptor interceptor = new BranchInterceptor(caller, clients);
-        return builder -> builder.requestInterceptors(interceptors -> {
-            if (!interceptors.contains(interceptor)) {
-                interceptors.add(0, interceptor);
-            }
-        });
+    RestClientCustomizer httpBranchRestClientCustomizer(
+            ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+        BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
+        return builder -> RestClients.attach(builder, interceptor);
     }
 
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     @SuppressWarnings("removal")
-    RestTemplateCustomizer httpBranchRestTemplateCustomizer(BranchCaller caller, TargetClients clients) {
-        BranchInterceptor interceptor = new BranchInterceptor(caller, clients);
-        return template -> {
-            if (!template.getInterceptors().contains(interceptor)) {
-                template.getInterceptors().add(0, interceptor);
-            }
-        };
+    RestTemplateCustomizer httpBranchRestTemplateCustomizer(
+            ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+        BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
+        return template -> RestTemplateGuard.attach(template, interceptor);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RestTemplateBuilderBeans httpBranchRestTemplateBuilderBeans(
+            ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+        return new RestTemplateBuilderBeans(BranchInterceptor.of(caller, clients));
     }
 
     /** Exists before most other beans, so it looks up the rest when it is needed. */

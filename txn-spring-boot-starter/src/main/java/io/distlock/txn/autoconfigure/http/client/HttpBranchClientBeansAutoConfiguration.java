@@ -3,13 +3,16 @@ package io.distlock.txn.autoconfigure.http.client;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetClients;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 
 /** Propagates transactions through the application's own {@code RestTemplate}, {@code RestClient} and builder beans. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
@@ -18,10 +21,22 @@ import org.springframework.web.client.RestClient;
 public final class HttpBranchClientBeansAutoConfiguration {
 
     @Bean
+    @RegisterReflection(
+            classNames = {RestClients.CLIENT, RestClients.REQUEST, RestTemplateGuard.ACCESSOR},
+            memberCategories = MemberCategory.ACCESS_DECLARED_FIELDS)
     static RestClientBeans httpBranchRestClientBeans(
+            ObjectProvider<BranchCaller> caller,
+            ObjectProvider<TargetClients> clients,
+            ConfigurableListableBeanFactory beans) {
+        return new RestClientBeans(BranchInterceptor.of(caller, clients), beans);
+    }
+
+    /** For applications without Spring Boot's client module, which applies the customizers to groups. */
+    @Bean
+    RestClientHttpServiceGroupConfigurer httpBranchRestClientGroups(
             ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
-        return new RestClientBeans(
-                SingletonSupplier.of(() -> caller.getObject())::obtain,
-                SingletonSupplier.of(() -> clients.getObject())::obtain);
+        BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
+        return groups -> groups.forEachClient((group, builder) ->
+                RestClients.attach(builder, interceptor.optIn("HTTP service group '%s'".formatted(group.name()))));
     }
 }

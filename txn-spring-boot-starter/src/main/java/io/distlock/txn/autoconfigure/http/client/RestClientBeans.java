@@ -1,39 +1,41 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.http.TargetClients;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** Adds the {@link BranchInterceptor} to client beans that do not come from Spring Boot's builders, such as most load-balanced ones. */
-record RestClientBeans(Supplier<BranchCaller> caller, Supplier<TargetClients> clients) implements BeanPostProcessor {
+@SuppressWarnings("removal") // applications still use RestTemplate
+record RestClientBeans(BranchInterceptor interceptor, ConfigurableListableBeanFactory beans)
+        implements BeanPostProcessor, SmartInitializingSingleton {
 
     @Override
-    @SuppressWarnings("removal") // applications still use RestTemplate
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ScopedObject) {
+            return bean; // its targets are processed, and its scope may not be active
+        }
         if (bean instanceof RestTemplate template) {
-            intercept(template.getInterceptors(), name);
+            RestTemplateGuard.attach(template, interceptor.ofBean(name));
         } else if (bean instanceof RestClient.Builder builder) {
-            builder.requestInterceptors(interceptors -> intercept(interceptors, name));
+            RestClients.attach(builder, interceptor.ofBean(name));
         } else if (bean instanceof RestClient client
-                && bean.getClass().getSimpleName().equals("DefaultRestClient")) {
-            // immutable, so it is replaced; mocks and scoped proxies must keep their identity
-            return client.mutate()
-                    .requestInterceptors(interceptors -> intercept(interceptors, name))
-                    .build();
+                && bean.getClass().getName().equals(RestClients.CLIENT)) {
+            // immutable, so it is replaced; mocks must keep their identity
+            return RestClients.attach(client.mutate(), interceptor.ofBean(name)).build();
         }
         return bean;
     }
 
-    /** First in the chain, where the URI still has the service name. */
-    private void intercept(List<ClientHttpRequestInterceptor> interceptors, String name) {
-        if (interceptors.stream().noneMatch(BranchInterceptor.class::isInstance)) {
-            interceptors.add(0, new BranchInterceptor(caller, clients, Optional.of("bean '%s'".formatted(name))));
+    /** Other beans may have changed a template since. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans.getSingletonNames()) {
+            if (beans.getSingleton(name) instanceof RestTemplate template && !(template instanceof ScopedObject)) {
+                RestTemplateGuard.attach(template, interceptor.ofBean(name));
+            }
         }
     }
 }

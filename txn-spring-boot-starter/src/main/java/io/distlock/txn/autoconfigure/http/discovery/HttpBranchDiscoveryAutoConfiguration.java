@@ -4,6 +4,7 @@ import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.HttpBranchSettings;
 import io.distlock.txn.autoconfigure.http.TargetAddresses;
+import io.distlock.txn.autoconfigure.http.TargetInstances;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -22,6 +23,11 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean({BranchCaller.class, DiscoveryClient.class})
 public final class HttpBranchDiscoveryAutoConfiguration {
+
+    @Bean
+    TargetInstances httpBranchRegisteredInstances(ObjectProvider<DiscoveryClient> clients) {
+        return new RegisteredInstances(() -> clients.orderedStream().toList(), System::nanoTime);
+    }
 
     @Bean
     @ConditionalOnMissingBean(TargetAddresses.class)

@@ -3,10 +3,7 @@ package io.distlock.txn.autoconfigure.http.feign;
 import feign.Capability;
 import feign.Client;
 import feign.InvocationHandlerFactory;
-import feign.Target;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.http.PropagationPolicy;
 import io.distlock.txn.autoconfigure.http.breaker.BreakerRuns;
 import java.lang.reflect.InvocationHandler;
 import java.util.Optional;
@@ -15,19 +12,15 @@ import org.springframework.util.ReflectionUtils;
 /** Adds transactions to a Feign client. Public, because Feign calls it reflectively. Thread-safe. */
 public final class BranchCapability implements Capability {
 
-    private final BranchCaller caller;
-    private final PropagationPolicy policy;
-    private final Optional<BreakerRuns> breakers;
+    private final FeignBranches branches;
 
-    BranchCapability(BranchCaller caller, PropagationPolicy policy, Optional<BreakerRuns> breakers) {
-        this.caller = caller;
-        this.policy = policy;
-        this.breakers = breakers;
+    BranchCapability(FeignBranches branches) {
+        this.branches = branches;
     }
 
     @Override
     public Client enrich(Client client) {
-        return client instanceof BranchFeignClient ? client : new BranchFeignClient(client, caller, policy);
+        return (request, options) -> branches.execute(client, request, options);
     }
 
     /** The fallback of a client for a third party does not cause a rollback. */
@@ -35,7 +28,8 @@ public final class BranchCapability implements Capability {
     public InvocationHandlerFactory enrich(InvocationHandlerFactory factory) {
         return (target, dispatch) -> {
             InvocationHandler handler = factory.create(target, dispatch);
-            if (breakers.isEmpty() || mayParticipate(target)) {
+            Optional<BreakerRuns> breakers = branches.breakersToExempt(target);
+            if (breakers.isEmpty()) {
                 return handler;
             }
             return (proxy, method, arguments) -> {
@@ -47,11 +41,5 @@ public final class BranchCapability implements Capability {
                 }
             };
         };
-    }
-
-    private boolean mayParticipate(Target<?> target) {
-        return !(target instanceof Target.HardCodedTarget)
-                || caller.isTarget(target.name())
-                || caller.hostsTarget(BranchFeignClient.parse(target.url()));
     }
 }

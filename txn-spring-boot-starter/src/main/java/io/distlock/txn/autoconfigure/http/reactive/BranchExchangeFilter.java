@@ -1,9 +1,11 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,6 +26,9 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
     /** Attribute of a request: the transaction of the thread that called the client. */
     private static final String TRANSACTION = Transaction.class.getName();
 
+    /** Attribute of a request: present if the thread that called the client was running a step. */
+    private static final String STEP = RunningStep.class.getName();
+
     private final Supplier<BranchCaller> caller;
     private final Optional<String> optInClient;
 
@@ -38,8 +43,12 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
         return builder.filters(filters -> {
             if (filters.stream().noneMatch(BranchExchangeFilter.class::isInstance)) {
                 filters.add(0, this);
-                builder.defaultRequest(request ->
-                        caller.get().current().ifPresent(transaction -> request.attribute(TRANSACTION, transaction)));
+                builder.defaultRequest(request -> caller.get().current().ifPresent(transaction -> {
+                    request.attribute(TRANSACTION, transaction);
+                    if (RunningStep.isActive()) {
+                        request.attribute(STEP, true);
+                    }
+                }));
             }
         });
     }
@@ -52,15 +61,22 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
                             .headers(headers -> headers.remove(RemoteHeaders.CONTEXT))
                             .build()
                     : request;
-            return caller.get()
-                    .open(
-                            new OutgoingRequest(request.method().name(), request.url(), optInClient),
-                            transaction(request, context))
+            return open(request, context)
                     .map(call -> send(call, clean, next))
                     // A request that a filter makes during another call, such as for a token, inherits that call's
                     // context.
                     .orElseGet(() -> next.exchange(clean).contextWrite(outer -> outer.delete(BranchCall.class)));
         });
+    }
+
+    private Optional<BranchCall> open(ClientRequest request, ContextView context) {
+        try (TransactionCoordinator.Scope step =
+                RunningStep.resume(request.attribute(STEP).isPresent())) {
+            return caller.get()
+                    .open(
+                            new OutgoingRequest(request.method().name(), request.url(), optInClient),
+                            transaction(request, context));
+        }
     }
 
     private Optional<Transaction> transaction(ClientRequest request, ContextView context) {

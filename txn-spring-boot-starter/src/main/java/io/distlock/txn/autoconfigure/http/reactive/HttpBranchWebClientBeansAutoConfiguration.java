@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -9,6 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
 
 /** Propagates transactions through the application's own {@code WebClient} and builder beans. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
@@ -19,5 +21,13 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
     @Bean
     static WebClientBeans httpBranchWebClientBeans(ObjectProvider<BranchCaller> caller) {
         return new WebClientBeans(SingletonSupplier.of(() -> caller.getObject())::obtain);
+    }
+
+    /** For applications without Spring Boot's client module, which applies the customizers to groups. */
+    @Bean
+    WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
+        return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
+                        () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
+                .addTo(builder));
     }
 }

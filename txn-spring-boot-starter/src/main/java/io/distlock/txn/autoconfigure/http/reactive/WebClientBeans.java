@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http.reactive;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -11,11 +12,14 @@ record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcesso
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ScopedObject) {
+            return bean; // its targets are processed, and its scope may not be active
+        }
         if (bean instanceof WebClient.Builder builder) {
             filter(name).addTo(builder);
         } else if (bean instanceof WebClient client
                 && bean.getClass().getSimpleName().equals("DefaultWebClient")) {
-            // immutable, so it is replaced; mocks and scoped proxies must keep their identity
+            // immutable, so it is replaced; mocks must keep their identity
             return filter(name).addTo(client.mutate()).build();
         }
         return bean;

@@ -8,16 +8,19 @@ import feign.Target;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
-import io.distlock.txn.autoconfigure.http.PropagationPolicy;
+import io.distlock.txn.autoconfigure.http.breaker.BreakerRuns;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.web.util.UriComponentsBuilder;
 
@@ -25,24 +28,43 @@ import org.springframework.web.util.UriComponentsBuilder;
  * Makes Feign requests to targets branches of the current transaction. It wraps the load balancer, so it sees service names, and is below
  * decoders and fallbacks, so it sees every vote. Thread-safe.
  */
-record BranchFeignClient(Client delegate, BranchCaller caller, PropagationPolicy policy) implements Client {
+final class FeignBranches {
 
-    @Override
-    public Response execute(Request request, Request.Options options) throws IOException {
-        URI uri = parse(request.url());
-        Optional<BranchCall> call =
-                caller.open(new OutgoingRequest(request.httpMethod().name(), uri, Optional.of("OpenFeign")));
-        if (call.isPresent()) {
-            return send(call.get(), request, options);
+    private final BranchCaller caller;
+    private final Optional<BreakerRuns> breakers;
+
+    /**
+     * The contexts of the calls in progress. A request can pass here more than once, for example for its builder and for its client bean.
+     * Identity distinguishes such a context from one that was copied from an incoming request.
+     */
+    private final Set<String> sending = Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
+    FeignBranches(BranchCaller caller, Optional<BreakerRuns> breakers) {
+        this.caller = caller;
+        this.breakers = breakers;
+    }
+
+    Response execute(Client delegate, Request request, Request.Options options) throws IOException {
+        if (request.headers().getOrDefault(RemoteHeaders.CONTEXT, List.of()).stream()
+                .anyMatch(sending::contains)) {
+            return delegate.execute(request, options);
         }
-        caller.currentOrCarried().ifPresent(transaction -> clientName(request)
-                .filter(name -> caller.isTarget(name) && !caller.hostsTarget(uri))
-                .ifPresent(name -> policy.otherAddress(transaction, name)));
-        return delegate.execute(withContext(request, Optional.empty()), options);
+        Optional<BranchCall> call = caller.open(new OutgoingRequest(
+                request.httpMethod().name(), parse(request.url()), Optional.of("OpenFeign"), clientName(request)));
+        return call.isPresent()
+                ? send(delegate, call.get(), request, options)
+                : delegate.execute(withContext(request, Optional.empty()), options);
+    }
+
+    /** The circuit breakers, if the client calls a third party, so that its fallback must not cause a rollback. */
+    Optional<BreakerRuns> breakersToExempt(Target<?> target) {
+        return breakers.filter(any -> target instanceof Target.HardCodedTarget
+                && !caller.isTarget(target.name())
+                && !caller.hostsTarget(parse(target.url())));
     }
 
     /** Lenient, because Feign accepts URLs that {@link URI} rejects. */
-    static URI parse(String url) {
+    private static URI parse(String url) {
         try {
             return new URI(url);
         } catch (URISyntaxException e) {
@@ -52,7 +74,9 @@ record BranchFeignClient(Client delegate, BranchCaller caller, PropagationPolicy
         }
     }
 
-    private Response send(BranchCall call, Request request, Request.Options options) throws IOException {
+    private Response send(Client delegate, BranchCall call, Request request, Request.Options options)
+            throws IOException {
+        sending.add(call.context());
         try {
             Response response = delegate.execute(
                     withContext(request, Optional.of(call.context())), bounded(options, call.timeout()));
@@ -62,6 +86,8 @@ record BranchFeignClient(Client delegate, BranchCaller caller, PropagationPolicy
         } catch (IOException | RuntimeException | Error e) {
             call.failed(e);
             throw e;
+        } finally {
+            sending.remove(call.context());
         }
     }
 

@@ -1,0 +1,14 @@
+package io.distlock.txn.autoconfigure.http;
+
+import java.net.URI;
+import java.util.List;
+
+/** The addresses at which a service registry lists a service. Thread-safe. */
+@FunctionalInterface
+public interface TargetInstances {
+
+    TargetInstances NONE = service -> List.of();
+
+    /** Returns scheme, host and port of each known instance. May block, but does not fail when the registry does. */
+    List<URI> of(String service);
+}

@@ -1,0 +1,106 @@
+package io.distlock.txn.autoconfigure.http.client;
+
+import io.distlock.txn.remote.RemoteHeaders;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.StreamingHttpOutputMessage;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.InterceptingClientHttpRequestFactory;
+
+/**
+ * Skips the interceptor chain if it consists of the {@link BranchInterceptor} and the request is not a branch, because Spring buffers the
+ * body of every intercepted request. Thread-safe.
+ */
+final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory {
+
+    /** The field in which {@code RestTemplate} and {@code DefaultRestClient} cache the factory that this class replaces. */
+    static final String FIELD = "interceptingRequestFactory";
+
+    private final List<ClientHttpRequestInterceptor> interceptors;
+    private final BiPredicate<URI, HttpMethod> buffering;
+
+    /** @param interceptors the client's own list, which can change */
+    StreamingRequestFactory(
+            ClientHttpRequestFactory factory,
+            List<ClientHttpRequestInterceptor> interceptors,
+            BiPredicate<URI, HttpMethod> buffering) {
+        super(factory, interceptors, buffering);
+        this.interceptors = interceptors;
+        this.buffering = buffering;
+    }
+
+    @Override
+    protected ClientHttpRequest createRequest(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
+        boolean isDirect = interceptors.size() == 1
+                && interceptors.get(0) instanceof BranchInterceptor only
+                && !buffering.test(uri, method)
+                && only.admitsDirectly(method, uri);
+        if (!isDirect) {
+            return super.createRequest(uri, method, factory);
+        }
+        try {
+            return new DirectRequest(factory.createRequest(uri, method));
+        } catch (IOException e) {
+            // This method cannot throw it. The intercepted request calls the factory again when it is executed.
+            return super.createRequest(uri, method, factory);
+        }
+    }
+
+    /** Removes a context that the application copied from an incoming request, as the interceptor does. */
+    private record DirectRequest(ClientHttpRequest delegate) implements ClientHttpRequest, StreamingHttpOutputMessage {
+
+        @Override
+        public ClientHttpResponse execute() throws IOException {
+            delegate.getHeaders().remove(RemoteHeaders.CONTEXT);
+            return delegate.execute();
+        }
+
+        @Override
+        public void setBody(Body body) {
+            if (delegate instanceof StreamingHttpOutputMessage streaming) {
+                streaming.setBody(body);
+                return;
+            }
+            try {
+                body.writeTo(delegate.getBody());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public OutputStream getBody() throws IOException {
+            return delegate.getBody();
+        }
+
+        @Override
+        public HttpMethod getMethod() {
+            return delegate.getMethod();
+        }
+
+        @Override
+        public URI getURI() {
+            return delegate.getURI();
+        }
+
+        @Override
+        public Map<String, Object> getAttributes() {
+            return delegate.getAttributes();
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return delegate.getHeaders();
+        }
+    }
+}

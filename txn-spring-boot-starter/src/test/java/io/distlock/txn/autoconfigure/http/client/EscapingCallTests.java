@@ -1,0 +1,214 @@
+package io.distlock.txn.autoconfigure.http.client;
+
+import static io.distlock.txn.autoconfigure.http.client.ClientApplication.ORDER;
+import static io.distlock.txn.autoconfigure.http.client.ClientApplication.calling;
+import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
+import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
+import io.distlock.txn.autoconfigure.tcc.DistributedTransactionTccAutoConfiguration;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.Fence;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.restclient.RestTemplateBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
+import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
+import org.springframework.web.service.annotation.PostExchange;
+import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
+import org.springframework.web.service.registry.ImportHttpServices;
+import reactor.core.scheduler.Schedulers;
+
+/** A call that can survive a rollback joins the transaction or is reported. */
+@SuppressWarnings("removal") // RestTemplate
+class EscapingCallTests {
+
+    private static final String WARNING = "a rollback does not undo that call";
+
+    @AutoClose
+    private final StubServer stock = StubServer.plain();
+
+    @AutoClose
+    private final StubServer other = StubServer.plain();
+
+    @AutoClose
+    private final Warnings warnings = new Warnings();
+
+    @ParameterizedTest
+    @EnumSource
+    void unsafeRequestToAnUnlistedAddressWarnsOncePerMethodEvenInStrictMode(Client client) {
+        calling(stock).withPropertyValues("distlock.strict=true").run(context -> {
+            Runnable call = client.post(context, other.url() + "/debit?token=hidden");
+
+            assertThat(inTransaction(context, call)).isNull();
+            assertThat(inTransaction(context, call)).isNull();
+            assertThat(inTransaction(context, TransactionOptions.of("refund").withTimeout(ORDER.timeout()), call))
+                    .isNull();
+        });
+
+        assertThat(warnings.text())
+                .containsOnlyOnce("Transaction 'order' sends POST to " + other.url())
+                .containsOnlyOnce("Transaction 'refund' sends POST to " + other.url())
+                .doesNotContain("hidden");
+    }
+
+    @Test
+    void safeRequestsAndRequestsOutsideATransactionDoNotWarn() {
+        calling(stock).run(context -> {
+            RestClient client = context.getBean(RestClient.Builder.class).build();
+
+            client.post().uri(other.url()).retrieve().toBodilessEntity();
+            inTransaction(
+                    context, () -> client.get().uri(other.url()).retrieve().toBodilessEntity());
+        });
+
+        assertThat(other.requests("/")).hasSize(2);
+        assertThat(warnings.text()).doesNotContain(WARNING);
+    }
+
+    @Test
+    void stepMayCallAnyAddress() {
+        calling(stock)
+                .withConfiguration(AutoConfigurations.of(
+                        DataSourceTransactionManagerAutoConfiguration.class,
+                        DistributedTransactionTccAutoConfiguration.class))
+                .withBean(
+                        DataSource.class, () -> JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "sa", ""))
+                .withBean(Payments.class)
+                .run(context -> {
+                    Payments payments = context.getBean(Payments.class);
+                    WebClient client = context.getBean(WebClient.Builder.class).build();
+                    payments.chargeWith(() -> {
+                        Client.REST_CLIENT.post(context, other.url()).run();
+                        return client.post()
+                                .uri(other.url())
+                                .retrieve()
+                                .toBodilessEntity()
+                                .subscribeOn(Schedulers.boundedElastic())
+                                .block(TestTimeout.LIMIT);
+                    });
+
+                    assertThat(inTransaction(context, () -> payments.charge("1")))
+                            .isNull();
+                });
+
+        assertThat(other.requests("/")).hasSize(2);
+        assertThat(warnings.text()).doesNotContain(WARNING);
+    }
+
+    @Test
+    void callThroughATemplateWhoseInterceptorsWereJustRemovedIsReported() {
+        calling(stock).withPropertyValues("distlock.strict=true").run(context -> {
+            RestTemplate template = context.getBean(RestTemplateBuilder.class).build();
+            template.setInterceptors(List.of());
+
+            assertThat(inTransaction(context, () -> template.postForLocation(stock.url() + "/take", null)))
+                    .hasMessageContainingAll(WARNING, "setInterceptors");
+        });
+
+        assertThat(stock.requests("/take")).isEmpty();
+    }
+
+    @Test
+    void httpServicesJoinWithoutBootsClientModules() {
+        ClientApplication.withoutBootClients(stock)
+                .withUserConfiguration(Groups.class)
+                .withBean(
+                        RestClientHttpServiceGroupConfigurer.class,
+                        () -> groups -> groups.forEachClient((group, client) -> client.baseUrl(stock.url())))
+                .withBean(
+                        WebClientHttpServiceGroupConfigurer.class,
+                        () -> groups -> groups.forEachClient((group, client) -> client.baseUrl(stock.url())))
+                .run(context -> {
+                    inTransaction(context, context.getBean(Blocking.class)::take);
+                    inTransaction(context, context.getBean(Reactive.class)::take);
+                });
+
+        assertThat(stock.requests("/take")).hasSize(2).allMatch(Received::hasTransaction);
+    }
+
+    @Test
+    void clientsOfAnInactiveScopeCanBeInjected() {
+        calling(stock).withUserConfiguration(RequestScoped.class).run(context -> assertThat(
+                        List.of("template", "restClients", "webClients"))
+                .allMatch(name -> context.getBean(name) instanceof ScopedObject));
+    }
+
+    @TccParticipant(value = "payments", fence = Fence.INTENT)
+    public static class Payments {
+
+        private Supplier<?> provider = () -> "";
+
+        public void chargeWith(Supplier<?> call) {
+            provider = call;
+        }
+
+        @Try(compensating = true)
+        public void charge(String order) {
+            var unused = provider.get();
+        }
+
+        @Cancel
+        public void refund(String order) {}
+    }
+
+    interface Blocking {
+
+        @PostExchange("/take")
+        void take();
+    }
+
+    interface Reactive {
+
+        @PostExchange("/take")
+        void take();
+    }
+
+    @ImportHttpServices(group = "blocking", types = Blocking.class)
+    @ImportHttpServices(group = "reactive", types = Reactive.class, clientType = ClientType.WEB_CLIENT)
+    @Configuration(proxyBeanMethods = false)
+    static class Groups {}
+
+    static class RequestScoped {
+
+        @Bean
+        @Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        RestTemplate template() {
+            return new RestTemplate();
+        }
+
+        @Bean
+        @Scope(scopeName = "request", proxyMode = ScopedProxyMode.INTERFACES)
+        RestClient.Builder restClients() {
+            return RestClient.builder();
+        }
+
+        @Bean
+        @Scope(scopeName = "request", proxyMode = ScopedProxyMode.INTERFACES)
+        WebClient.Builder webClients() {
+            return WebClient.builder();
+        }
+    }
+}
