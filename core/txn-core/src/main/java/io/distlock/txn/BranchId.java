@@ -41,17 +41,24 @@ public record BranchId(TransactionId transaction, String branch, String particip
         return branch.startsWith(ancestor + ".");
     }
 
-    /** Whether this branch has a higher number than another one of its transaction: {@code 10} is after {@code 9.2}, which is after {@code 9}. */
+    /**
+     * Whether this branch has a higher number than another one of its transaction: {@code 10} is after {@code 9.2}, which is after {@code 9}.
+     * An inner level {@code 0} and the one that follows it identify stores, and do not count.
+     */
     public boolean isAfter(BranchId other) {
         Comparator<String> numerically =
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
-        return Arrays.compare(branch.split("[.]", -1), other.branch.split("[.]", -1), numerically) > 0;
+        return Arrays.compare(levels(), other.levels(), numerically) > 0;
     }
 
     /** Transaction, branch and participant, joined by a slash. It is unique and stable, so it can serve as an idempotency key. */
     @Override
     public String toString() {
         return transaction + "/" + branch + "/" + participant;
+    }
+
+    private String[] levels() {
+        return branch.replaceFirst("[.]0[.][0-9]+(?=[.][0-9]+$)", "").split("[.]", -1);
     }
 
     /** Without a regular expression, as the next one: every message about a branch makes its identity anew. */

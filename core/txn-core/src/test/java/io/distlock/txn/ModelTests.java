@@ -45,7 +45,8 @@ class ModelTests {
             arguments("RemoteBranches_TwoCalls", 36_000),
             arguments("RemoteBranches_Progress", 2_000),
             arguments("ServiceLog_OneTransaction", 2_800),
-            arguments("ServiceLog_Progress", 5_000));
+            arguments("ServiceLog_Progress", 5_000),
+            arguments("Deployment_OneCall", 1_000));
 
     /** Configurations with one rule switched off, and the invariant that must be seen to break. */
     private static final List<Arguments> ALL_BROKEN = List.of(
@@ -80,7 +81,10 @@ class ModelTests {
             arguments("ServiceLog_ClonedLogAnswers", "Atomicity"),
             arguments("ServiceLog_UndecidedMeansAbort", "Atomicity"),
             arguments("ServiceLog_UnboundResponse", "ReportIsTrue"),
-            arguments("ServiceLog_NoRecheck", "NoFalseHeuristic"));
+            arguments("ServiceLog_NoRecheck", "NoFalseHeuristic"),
+            arguments("Deployment_UnnamedStores", "Atomicity"),
+            arguments("Deployment_AbsenceAcknowledges", "Atomicity"),
+            arguments("Deployment_CopyRecovers", "Atomicity"));
 
     static final List<Arguments> PROTOCOL = inThisBuild(ALL_OF_PROTOCOL);
     static final List<Arguments> BROKEN = inThisBuild(ALL_BROKEN);

@@ -102,4 +102,9 @@ public interface BranchCalls {
     default Object branchStore(String participant) {
         return participant;
     }
+
+    /** See {@link io.distlock.txn.spi.TransactionParticipant#storeIdentity}. */
+    default Optional<String> storeIdentity(String participant) {
+        return Optional.empty();
+    }
 }

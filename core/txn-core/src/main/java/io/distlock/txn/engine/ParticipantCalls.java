@@ -223,6 +223,11 @@ public final class ParticipantCalls implements BranchCalls {
     }
 
     @Override
+    public Optional<String> storeIdentity(String participant) {
+        return of(participant).storeIdentity();
+    }
+
+    @Override
     public void overdue(BranchId branch) {
         later(() -> {
             try {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubordinateTransaction implements AdoptingTransaction {
 
     private final BranchId branch;
+    private final BranchId listed;
     private final TransactionOptions options;
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
@@ -69,7 +70,18 @@ public final class SubordinateTransaction implements AdoptingTransaction {
      */
     public SubordinateTransaction(
             BranchId branch, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
+        this(branch, branch.branch(), options, calls, nanoTime);
+    }
+
+    /**
+     * Begins the work for a call whose local branches have their own parent.
+     *
+     * @param listed the number of {@link #listedBranch()}; that of {@code branch}, or one below it
+     */
+    public SubordinateTransaction(
+            BranchId branch, String listed, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
         this.branch = branch;
+        this.listed = new BranchId(branch.transaction(), listed, branch.participant());
         this.options = options;
         this.calls = calls;
         this.nanoTime = nanoTime;
@@ -79,6 +91,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     /** The branch of the coordinator that all work here belongs to. */
     public BranchId branch() {
         return branch;
+    }
+
+    /** The parent of the branches in this service, which COMMIT lists and phase two addresses. */
+    public BranchId listedBranch() {
+        return listed;
     }
 
     @Override
@@ -101,6 +118,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     @Override
     public synchronized BranchId enlist(String participant) {
+        return enlistBelow(listed, participant);
+    }
+
+    private BranchId enlistBelow(BranchId parent, String participant) {
         if (!calls.participants().contains(participant)) {
             throw new IllegalArgumentException(
                     "This process has no participant '%s', only %s".formatted(participant, calls.participants()));
@@ -112,14 +133,15 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         if (numbers == DecisionRecord.BRANCHES_MAX) {
             throw tooManyBranches();
         }
-        BranchId next = new BranchId(id(), branch.branch() + "." + ++numbers, participant);
+        BranchId next = new BranchId(id(), parent.branch() + "." + ++numbers, participant);
         branches.put(next, Progress.OPEN);
         return next;
     }
 
     @Override
     public synchronized BranchId enlistCall(String participant) {
-        BranchId call = enlist(participant);
+        // Directly below the delivery, because the length of a number limits the depth of calls.
+        BranchId call = enlistBelow(branch, participant);
         unanswered.add(call);
         return call;
     }
@@ -132,7 +154,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     /** The branches that this call opened and that have not ended. After a yes vote, they are prepared and in this service. */
     public synchronized List<BranchId> ownBranches() {
         return branches.keySet().stream()
-                .filter(of -> of.isOpenedBy(branch) && progress(of) != Progress.ENDED)
+                .filter(of -> of.isOpenedBy(listed) && progress(of) != Progress.ENDED)
                 .toList();
     }
 
@@ -296,10 +318,15 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private List<VotedBranch> votes() {
         List<VotedBranch> votes = new ArrayList<>();
         List<BranchId> prepared = in(Progress.PREPARED);
-        boolean own = prepared.stream().anyMatch(of -> of.isOpenedBy(branch));
-        votes.add(new VotedBranch(branch, own ? Vote.PREPARED : Vote.READ_ONLY));
+        boolean own = prepared.stream().anyMatch(of -> of.isOpenedBy(listed));
+        if (!own || !listed.equals(branch)) {
+            votes.add(new VotedBranch(branch, Vote.READ_ONLY));
+        }
+        if (own) {
+            votes.add(new VotedBranch(listed, Vote.PREPARED));
+        }
         prepared.stream()
-                .filter(of -> !of.isOpenedBy(branch))
+                .filter(of -> !of.isOpenedBy(listed))
                 .forEach(of -> votes.add(new VotedBranch(of, Vote.PREPARED)));
         return votes;
     }

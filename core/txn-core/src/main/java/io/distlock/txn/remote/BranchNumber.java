@@ -1,8 +1,13 @@
 package io.distlock.txn.remote;
 
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The number of a branch within its transaction, level by level: {@code 2.0471193.1}. */
+/**
+ * The number of a branch within its transaction, level by level: {@code 2.0471193.1}. An instance with several stores inserts {@code 0} and
+ * their fingerprint below the delivery: {@code 2.0471193.0.5530918.1}. To a caller of any release, that is a delivery of a further call.
+ */
 final class BranchNumber {
 
     /** As long as a branch's can be. */
@@ -12,7 +17,28 @@ final class BranchNumber {
 
     private static final int DIGITS_BELOW = ".0000000.64".length();
 
+    private static final String STORES = ".0.";
+    private static final Pattern WITH_STORES = Pattern.compile("(?<delivery>.+)[.]0[.](?<stores>[0-9]{1,7})");
+
     private BranchNumber() {}
+
+    /** Appends as many digits of the fingerprint as leave room for branches. A third-level delivery has no room, and is returned unchanged. */
+    static String withStores(String delivery, String fingerprint) {
+        int room = LENGTH_MAX - delivery.length() - STORES.length() - ".64".length();
+        return room < 1 ? delivery : delivery + STORES + fingerprint.substring(0, Math.min(room, fingerprint.length()));
+    }
+
+    /** Returns the digits that {@link #withStores} appended. */
+    static Optional<String> storesIn(String number) {
+        Matcher parts = WITH_STORES.matcher(number);
+        return parts.matches() ? Optional.of(parts.group("stores")) : Optional.empty();
+    }
+
+    /** Removes what {@link #withStores} appended. */
+    static String withoutStores(String number) {
+        Matcher parts = WITH_STORES.matcher(number);
+        return parts.matches() ? parts.group("delivery") : number;
+    }
 
     /** Whether there is room for a delivery of a call, and branches below it. */
     static boolean hasRoomBelow(String number) {

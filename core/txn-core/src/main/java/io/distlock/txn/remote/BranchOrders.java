@@ -32,11 +32,13 @@ final class BranchOrders {
 
     private final BranchCalls calls;
     private final IncomingCalls incomingCalls;
+    private final CommitEvidence evidence;
     private final LongSupplier nanoTime;
 
     BranchOrders(BranchCalls calls, IncomingCalls incomingCalls, LongSupplier nanoTime) {
         this.calls = calls;
         this.incomingCalls = incomingCalls;
+        this.evidence = new CommitEvidence(calls, nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -67,18 +69,24 @@ final class BranchOrders {
         if (!preparedHere.isEmpty()) { // recovery rolls back other deliveries in its next pass
             return all(preparedHere, this::commit).thenApply(ends -> outcome(ends, List.of()));
         }
-        return below(command, BranchNumber.parent(command.branch()), branches -> {
-                    rollBackOtherDeliveries(command, branches);
+        String delivery = BranchNumber.withoutStores(command.branch());
+        return below(command, BranchNumber.parent(delivery), branches -> {
+                    rollBackOtherDeliveries(delivery, branches);
                     return all(directlyBelow(command, branches), this::commit);
                 })
-                .thenApply(done -> {
-                    List<BranchStatus> unknown = ofUnknownParticipants(command, done.found());
-                    if (done.results().isEmpty() && unknown.isEmpty()) {
-                        // A participant that forgets ended branches has committed them, because they were prepared.
-                        return done.found().remembersEnded() ? BranchOutcome.UNKNOWN : BranchOutcome.COMMITTED;
-                    }
-                    return outcome(done.results(), unknown);
-                });
+                .thenApply(done -> afterCommit(command, done));
+    }
+
+    private BranchOutcome afterCommit(BranchCommand command, Visit<HeuristicOutcome> done) {
+        List<BranchStatus> unknown = ofUnknownParticipants(command, done.found());
+        boolean found = !done.results().isEmpty() || !unknown.isEmpty();
+        if (!found && done.found().remembersEnded()) {
+            return BranchOutcome.UNKNOWN;
+        }
+        BranchOutcome visible = found ? outcome(done.results(), unknown) : BranchOutcome.COMMITTED;
+        return visible != BranchOutcome.COMMITTED || incomingCalls.hasVoted(command.transaction(), command.branch())
+                ? visible
+                : evidence.outcome(command, found);
     }
 
     private CompletionStage<HeuristicOutcome> commit(BranchId branch) {
@@ -86,8 +94,8 @@ final class BranchOrders {
     }
 
     /** Only one delivery of a call commits. The others are rolled back now, so that they need not ask the log. */
-    private void rollBackOtherDeliveries(BranchCommand command, List<BranchId> found) {
-        found.stream().filter(branch -> !branch.isBelow(command.branch())).forEach(branch -> calls.rollback(branch)
+    private void rollBackOtherDeliveries(String delivery, List<BranchId> found) {
+        found.stream().filter(branch -> !branch.isBelow(delivery)).forEach(branch -> calls.rollback(branch)
                 .exceptionally(failure -> {
                     log.debug("Branch {} did not receive the rollback command and will query the log", branch, failure);
                     return null;
@@ -201,22 +209,25 @@ final class BranchOrders {
             unknown.putAll(visit.found().others());
             results.addAll(visit.results());
         }
-        known.forEach(unknown::remove);
+        // By number, because an XID abbreviates a long participant name.
+        Set<String> numbers = known.stream().map(BranchId::branch).collect(Collectors.toSet());
+        unknown.keySet().removeIf(branch -> numbers.contains(branch.branch()));
         boolean remembersEnded = visits.stream().allMatch(visit -> visit.found().remembersEnded());
         return new Visit<>(new BranchesBelow(known, remembersEnded, unknown), results);
     }
 
     /**
-     * During a rolling deployment, another instance can have participants that this one lacks. Their branches are one level below a delivery,
-     * and two below a call. Deeper branches belong to downstream services that share the table and receive their own commands.
+     * During a rolling deployment, another instance can have participants that this one lacks. Their branches are directly below the listed
+     * branch of a delivery. Deeper branches belong to downstream services that share the table and receive their own commands.
      */
     private static List<BranchStatus> ofUnknownParticipants(BranchCommand command, BranchesBelow found) {
         return found.others().entrySet().stream()
                 .filter(other -> {
-                    String delivery = BranchNumber.parent(other.getKey().branch());
-                    return delivery.equals(command.branch())
+                    String listed = BranchNumber.parent(other.getKey().branch());
+                    return listed.equals(command.branch())
                             || (command.kind() == BranchCommand.Kind.ROLLBACK
-                                    && BranchNumber.isDirectlyBelow(delivery, command.branch()));
+                                    && BranchNumber.isDirectlyBelow(
+                                            BranchNumber.withoutStores(listed), command.branch()));
                 })
                 .map(Map.Entry::getValue)
                 .toList();

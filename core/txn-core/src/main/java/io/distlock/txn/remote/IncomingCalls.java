@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The calls of other services that this instance works on, and the branches that were rolled back before their calls arrived. Thread-safe:
@@ -27,14 +29,19 @@ final class IncomingCalls {
     /**
      * A delivery that has voted.
      *
+     * @param listed the number by which the decision lists it
      * @param deadlineNanos by when its transaction had to be decided
      * @param prepared its branches in this service; empty once they are taken
      * @param chosen whether COMMIT has arrived for it, which excludes the other deliveries of its call
      */
-    private record Voted(String delivery, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
+    private record Voted(String listed, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
+
+        String delivery() {
+            return BranchNumber.withoutStores(listed);
+        }
 
         boolean excludes(BranchId branch) {
-            return chosen && branch.isBelow(BranchNumber.parent(delivery)) && !branch.isBelow(delivery);
+            return chosen && branch.isBelow(BranchNumber.parent(delivery())) && !branch.isBelow(delivery());
         }
     }
 
@@ -67,23 +74,37 @@ final class IncomingCalls {
     synchronized void end(SubordinateTransaction work, long deadlineNanos, List<BranchId> prepared) {
         end(work);
         voted.computeIfAbsent(work.id(), id -> new ArrayList<>(1))
-                .add(new Voted(work.branch().branch(), deadlineNanos, prepared, false));
+                .add(new Voted(work.listedBranch().branch(), deadlineNanos, prepared, false));
         while (voted.size() > votedMax) {
             voted.remove(voted.keySet().iterator().next());
         }
     }
 
     /** Returns the branches that this instance prepared for a delivery that commits. Empty the second time, so that a retry asks the participants. */
-    synchronized List<BranchId> takeForCommit(TransactionId transaction, String delivery) {
+    synchronized List<BranchId> takeForCommit(TransactionId transaction, String listed) {
         List<Voted> deliveries = voted.getOrDefault(transaction, List.of());
         for (int i = 0; i < deliveries.size(); i++) {
             Voted one = deliveries.get(i);
-            if (one.delivery().equals(delivery)) {
-                deliveries.set(i, new Voted(delivery, one.deadlineNanos(), List.of(), true));
+            if (one.listed().equals(listed)) {
+                deliveries.set(i, new Voted(listed, one.deadlineNanos(), List.of(), true));
                 return one.prepared();
             }
         }
         return List.of();
+    }
+
+    /** Returns the branches that this instance prepared and for which it has received no COMMIT. Most have ended on other instances. */
+    synchronized Set<BranchId> prepared() {
+        return voted.values().stream()
+                .flatMap(List::stream)
+                .flatMap(one -> one.prepared().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether this instance took the call, and therefore sees all its stores. */
+    synchronized boolean hasVoted(TransactionId transaction, String listed) {
+        return voted.getOrDefault(transaction, List.of()).stream()
+                .anyMatch(one -> one.listed().equals(listed));
     }
 
     /** Whether a branch belongs to a delivery whose deadline has passed, or whose call has committed with another delivery. */
@@ -113,7 +134,7 @@ final class IncomingCalls {
 
     private List<SubordinateTransaction> of(TransactionId transaction, String branch) {
         return working.getOrDefault(transaction, List.of()).stream()
-                .filter(work -> isAtOrBelow(work.branch(), branch))
+                .filter(work -> isAtOrBelow(work.listedBranch(), branch))
                 .toList();
     }
 

@@ -65,7 +65,7 @@ public final class RemoteBranch {
             incomingCalls.end(
                     transaction,
                     nanoTime.getAsLong() + transaction.remaining().toNanos(),
-                    votes.get(0).vote() == Vote.PREPARED ? transaction.ownBranches() : List.of());
+                    votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
             return new CallAnswer(context.nonce(), votes).write(keys);
         });
     }

@@ -7,10 +7,15 @@ import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.remote.ContextVerifier.Verification;
 import io.distlock.txn.remote.Refusal.Reason;
+import io.distlock.txn.spi.BranchesBelow;
+import io.distlock.txn.spi.InDoubtBranch;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The branches that other services have in this one: accepts calls that belong to a transaction, and orders to commit or roll back.
@@ -27,7 +32,8 @@ import java.util.concurrent.CompletionStage;
  * }
  * }</pre>
  *
- * <p>Any instance of a service can serve an order, because it asks the participants what they know. What an instance keeps in memory
+ * <p>Any instance of a service can serve a command, because it asks the participants what they know, but it acknowledges COMMIT only if
+ * it sees the stores of the instance that took the call. What an instance keeps in memory
  * only makes it quicker: a call that is delivered twice to one instance is refused, and one that is delivered to two works twice, but only
  * the delivery whose answer arrived can commit. The other waits until the transaction is over and is told or asks the log then.
  *
@@ -113,11 +119,11 @@ public final class RemoteBranches {
         if (leftMillis <= 0) {
             return new JoinResult.Refused(Refusal.of(Reason.DEADLINE_PASSED, transaction));
         }
+        String delivery = context.branch() + "." + runtime.delivery();
+        Stores stores = Stores.of(calls);
         SubordinateTransaction work = new SubordinateTransaction(
-                new BranchId(
-                        context.transaction(),
-                        context.branch() + "." + runtime.delivery(),
-                        RemoteParticipant.nameOf(options.service())),
+                new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(options.service())),
+                stores.areSeveral() ? BranchNumber.withStores(delivery, stores.fingerprint()) : delivery,
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());
@@ -134,6 +140,20 @@ public final class RemoteBranches {
     public boolean isOverdue(BranchId branch) {
         return incomingCalls.isOverdue(
                 branch, runtime.nanoTime().getAsLong() - options.clockSkew().toNanos());
+    }
+
+    /** Lists the branches that this instance prepared for calls and that are still prepared. Asks their participants. */
+    public CompletionStage<List<BranchId>> stillPrepared() {
+        Set<BranchId> prepared = incomingCalls.prepared();
+        CompletionStage<List<BranchId>> found = CompletableFuture.completedFuture(List.of());
+        for (String participant : prepared.stream().map(BranchId::participant).collect(Collectors.toSet())) {
+            found = found.thenCombine(
+                    calls.inDoubt(participant, BranchesBelow.LOOKED_AT_MAX), (others, listed) -> Stream.concat(
+                                    others.stream(),
+                                    listed.stream().map(InDoubtBranch::branch).filter(prepared::contains))
+                            .toList());
+        }
+        return found;
     }
 
     /**

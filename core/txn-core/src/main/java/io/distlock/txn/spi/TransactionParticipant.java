@@ -103,6 +103,15 @@ public interface TransactionParticipant {
     }
 
     /**
+     * Returns a text that identifies the {@linkplain #branchStore() store} across processes: equal on instances that see the same branches,
+     * and different otherwise. An instance acknowledges COMMIT for a call that another instance took only if it has that instance's stores.
+     * Stores without an identity, the default, are compared by their number. Does not block.
+     */
+    default Optional<String> storeIdentity() {
+        return Optional.empty();
+    }
+
+    /**
      * Whether a call for the branch that hangs can be ended with {@link #cutOff}. Such a call may be made by the thread that ends the
      * transaction, which saves two changes of threads, and is then not interrupted. Does not block. False unless the participant
      * knows better.

@@ -64,9 +64,15 @@ final class BranchXid implements Xid {
 
     /** The branch, if it is one of this participant. */
     Optional<BranchId> branchOf(String participant) {
-        if (!resource.equals(resource(participant))) {
-            return Optional.empty();
-        }
+        return resource.equals(resource(participant)) ? branchNamed(participant) : Optional.empty();
+    }
+
+    /** Returns the branch under the resource name in the XID, which abbreviates a long participant name. */
+    Optional<BranchId> branchOfAnyParticipant() {
+        return branchNamed(resource.replace(SHORTENED, '-'));
+    }
+
+    private Optional<BranchId> branchNamed(String participant) {
         try {
             return Optional.of(new BranchId(transaction, branch, participant));
         } catch (IllegalArgumentException e) {

@@ -16,7 +16,10 @@ final class DatabaseSession implements XaSource.JdbcSession {
     DatabaseSession(XAConnection physical) throws SQLException {
         this.physical = physical;
         this.connection = physical.getConnection();
-        this.resource = UnpooledXaDataSource.resource(physical, connection, SessionWork.of(connection));
+        XAResource completing = UnpooledXaDataSource.resource(physical, connection, SessionWork.of(connection));
+        this.resource = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+                ? new PostgresListing(connection, completing)
+                : completing;
         this.canAbort = CutOff.isPossible(connection);
     }
 

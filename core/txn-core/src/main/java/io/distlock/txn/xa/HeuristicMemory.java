@@ -3,7 +3,10 @@ package io.distlock.txn.xa;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,7 @@ final class HeuristicMemory {
 
     private static final int MAX = 1000;
 
+    private final Map<BranchId, Boolean> committed = bounded();
     private final Map<BranchId, Boolean> rolledBack = bounded();
     private final Map<BranchId, Boolean> givenUp = bounded();
     private final Map<BranchId, Integer> ended = bounded();
@@ -34,6 +38,17 @@ final class HeuristicMemory {
 
     synchronized boolean wasGivenUp(BranchId branch) {
         return givenUp.containsKey(branch);
+    }
+
+    synchronized void committed(BranchId branch) {
+        committed.put(branch, true);
+    }
+
+    /** Returns the matching branches that this process has committed or rolled back. */
+    synchronized List<BranchId> completed(Predicate<BranchId> filter) {
+        return Stream.concat(committed.keySet().stream(), rolledBack.keySet().stream())
+                .filter(filter)
+                .toList();
     }
 
     synchronized void rolledBack(BranchId branch) {

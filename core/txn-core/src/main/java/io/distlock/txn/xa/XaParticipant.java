@@ -8,20 +8,26 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.BranchMissingException;
 import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.OnePhaseParticipant;
 import io.distlock.txn.spi.Vote;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,6 +260,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (here == null || !here.commit()) {
                 sessions.call(branch, in(resource -> resource.commit(BranchXid.of(branch), false)));
             }
+            memory.committed(branch);
         } catch (XAException e) {
             judgeCommit(branch, isFirst, e);
         } finally {
@@ -309,12 +316,12 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (here == null || !here.rollback()) {
                 sessions.call(branch, in(resource -> resource.rollback(BranchXid.of(branch))));
             }
+            memory.rolledBack(branch);
         } catch (XAException e) {
             judgeRollback(branch, isFirst, e);
         } finally {
             live.remove(branch);
         }
-        memory.rolledBack(branch);
     }
 
     private void judgeRollback(BranchId branch, boolean isFirst, XAException answer) throws Exception {
@@ -326,13 +333,16 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (isFirst) {
                 throw missing(branch, error);
             }
-        } else if (!XaError.saysRolledBack(answer.errorCode)) {
+            return; // not remembered as rolled back: another instance may have committed it
+        }
+        if (!XaError.saysRolledBack(answer.errorCode)) {
             judge(
                     branch,
                     new XaError("Rollback", branch, answer),
                     HeuristicMemory.outcome(answer.errorCode),
                     HeuristicOutcome.ROLLED_BACK);
         }
+        memory.rolledBack(branch);
     }
 
     /** Returns if the branch ended on its own and as decided. */
@@ -381,7 +391,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         return false;
     }
 
-    /** {@inheritDoc} Their age is counted from when this process saw them first: a resource does not tell it. */
+    /** {@inheritDoc} PostgreSQL reports their age. For other resources, it counts from when this process first listed them. */
     @Override
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
         sessions.closeIdle();
@@ -393,6 +403,32 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         // those that were noted in the log by now, as ended on their own, need not be kept by the resource too
         listed.stream().map(InDoubtBranch::branch).filter(memory::takeEnded).forEach(this::forget);
         return listed.stream().limit(limit).toList();
+    }
+
+    /**
+     * {@inheritDoc} These include the branches that this process has recently completed. Branches under other resource names, such as those
+     * of a renamed bean, are reported as {@linkplain BranchesBelow#others() others}.
+     */
+    @Override
+    public BranchesBelow below(TransactionId transaction, String branch) throws Exception {
+        Predicate<BranchId> isBelow = one -> one.transaction().equals(transaction) && one.isBelow(branch);
+        Set<BranchId> ours = new LinkedHashSet<>();
+        Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
+        for (Xid listed : sessions.call(XaScan::list)) {
+            BranchXid.read(listed)
+                    .ifPresent(xid -> xid.branchOf(name).ifPresentOrElse(ours::add, () -> xid.branchOfAnyParticipant()
+                            .filter(isBelow)
+                            .ifPresent(other -> others.put(other, BranchStatus.PREPARED))));
+        }
+        ours.removeIf(isBelow.negate());
+        ours.addAll(memory.completed(isBelow));
+        return new BranchesBelow(List.copyOf(ours), false, others);
+    }
+
+    /** {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. */
+    @Override
+    public Optional<String> storeIdentity() {
+        return Optional.of(name + "@" + sessions.scope());
     }
 
     private void finishedElsewhere(XaBranch branch) {

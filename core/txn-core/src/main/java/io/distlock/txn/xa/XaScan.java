@@ -21,7 +21,7 @@ import javax.transaction.xa.Xid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sorts the prepared branches that a resource lists, and remembers since when it has listed them. Thread-safe: guarded by itself. */
+/** Sorts the prepared branches that a resource lists, and tracks their ages. Thread-safe: guarded by itself. */
 final class XaScan {
 
     private static final Logger log = LoggerFactory.getLogger(XaScan.class);
@@ -54,16 +54,22 @@ final class XaScan {
             if (read.isEmpty()) {
                 others.add(xid.toString());
             } else {
-                read.get().branchOf(participant).ifPresent(ours::add);
+                read.get().branchOf(participant).ifPresent(branch -> {
+                    ours.add(branch);
+                    firstSeen.putIfAbsent(branch, now - ageOf(xid).toNanos());
+                });
             }
         }
         report(others);
         firstSeen.keySet().retainAll(ours);
-        ours.forEach(branch -> firstSeen.putIfAbsent(branch, now));
         return ours.stream()
                 .map(branch -> new InDoubtBranch(branch, Duration.ofNanos(now - firstSeen.getOrDefault(branch, now))))
                 .sorted(Comparator.comparing(InDoubtBranch::age).reversed())
                 .toList();
+    }
+
+    private static Duration ageOf(Xid xid) {
+        return xid instanceof PostgresListing.Listed listed ? listed.age() : Duration.ZERO;
     }
 
     void unforgotten(BranchId branch, Exception failure) {

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import io.distlock.txn.BranchId;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class XaSessions implements AutoCloseable {
     private final Semaphore permits;
     private final Map<BranchId, Ending> endings = new ConcurrentHashMap<>();
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
+    private volatile String scope = "";
     private volatile boolean closed;
 
     XaSessions(String name, XaSource source, XaOptions options, LongSupplier nanoTime) {
@@ -160,6 +162,11 @@ final class XaSessions implements AutoCloseable {
         old.stream().filter(idle::remove).forEach(each -> close(each.session()));
     }
 
+    /** Returns the {@link BranchScope} of the newest session; empty before the first one, and for resources other than databases. */
+    String scope() {
+        return scope;
+    }
+
     int open() {
         return idle.size() + options.sessionsMax() - permits.availablePermits();
     }
@@ -173,7 +180,20 @@ final class XaSessions implements AutoCloseable {
 
     private XaSource.Session take() throws Exception {
         Idle present = idle.poll();
-        return present == null ? source.open() : present.session();
+        return present == null ? connect() : present.session();
+    }
+
+    private XaSource.Session connect() throws Exception {
+        XaSource.Session session = source.open();
+        try {
+            if (session instanceof XaSource.JdbcSession jdbc) {
+                scope = BranchScope.of(jdbc.connection());
+            }
+            return session;
+        } catch (SQLException | RuntimeException e) {
+            close(session);
+            throw e;
+        }
     }
 
     private void giveBack(XaSource.Session session) {

@@ -20,5 +20,9 @@ enum RemoteBug {
     /** With a log per service: an overdue branch rolls back when its request to the initiator times out. */
     UNREACHABLE_MEANS_ABORT,
     /** With a log per service: a log responds for every log id that has its service's prefix. */
-    CLONED_LOG_ANSWERS
+    CLONED_LOG_ANSWERS,
+    /** During a deployment: an instance takes a database that it cannot see for one without prepared branches. */
+    UNSEEN_DATABASE_IS_EMPTY,
+    /** A copy of the log takes the incarnations of the original for retired ones of its own. */
+    COPIED_LOG_ABORTS
 }

@@ -20,7 +20,13 @@ class RemoteSimulationTests {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "UNREACHABLE_MEANS_ABORT", "CLONED_LOG_ANSWERS"})
+            names = {
+                "NONE",
+                "UNREACHABLE_MEANS_ABORT",
+                "CLONED_LOG_ANSWERS",
+                "UNSEEN_DATABASE_IS_EMPTY",
+                "COPIED_LOG_ABORTS"
+            })
     void deliberateBugIsCaught(RemoteBug bug) {
         Seeds.first(2_000)
                 .likely(77, 199, 2798)

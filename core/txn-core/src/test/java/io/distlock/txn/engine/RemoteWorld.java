@@ -7,15 +7,17 @@ import java.util.Map;
 /** What the instances of services share, besides the world of all scenarios. The services are filled in one after the other. */
 record RemoteWorld(SimulatedWorld world, Map<String, SimulatedService> services, RemoteHistory history, RemoteBug bug) {
 
-    void play() {
-        List<SimulatedActor> actors = new ArrayList<>();
+    /** @param others actors that belong to no service */
+    void play(SimulatedActor... others) {
+        List<SimulatedActor> actors = new ArrayList<>(List.of(others));
         services.values().forEach(service -> {
-            actors.add(service.database);
+            actors.addAll(service.databases);
             actors.addAll(service.instances);
         });
         world.play(actors, this::unrest);
-        history.check(
-                services.values().stream().map(service -> service.database).toList());
+        history.check(services.values().stream()
+                .flatMap(service -> service.databases.stream())
+                .toList());
     }
 
     private List<Object> unrest() {
@@ -24,7 +26,7 @@ record RemoteWorld(SimulatedWorld world, Map<String, SimulatedService> services,
             service.instances.stream()
                     .filter(instance -> !instance.isQuiet())
                     .forEach(instance -> unrest.add(instance.process().name()));
-            unrest.addAll(service.database.unrest());
+            service.databases.forEach(database -> unrest.addAll(database.unrest()));
         });
         return unrest;
     }

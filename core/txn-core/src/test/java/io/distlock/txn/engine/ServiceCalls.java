@@ -10,29 +10,41 @@ import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
-/** Calls of an instance: to the database of its service, and through the production participants to other services. */
+/** Calls of an instance: to the databases that it sees, and through the production participants to other services. */
 final class ServiceCalls implements BranchCalls {
 
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private final RemoteWorld remote;
     private final VirtualProcess client;
-    private final SimulatedParticipant database;
+    private final Map<String, SimulatedParticipant> databases = new TreeMap<>();
+    private final Set<String> unseen = new TreeSet<>();
     private final RemoteOrders orders;
     private final Set<String> participants = new TreeSet<>();
 
-    ServiceCalls(RemoteWorld remote, VirtualProcess client, SimulatedParticipant database) {
+    /** @param claimed the databases that the instance reports as its own; more than it sees only as a deliberate bug */
+    ServiceCalls(
+            RemoteWorld remote,
+            VirtualProcess client,
+            List<SimulatedParticipant> seen,
+            List<SimulatedParticipant> claimed) {
         this.remote = remote;
         this.client = client;
-        this.database = database;
         this.orders = new RemoteOrders(remote.world(), client, remote.services());
-        participants.add(database.name);
+        seen.forEach(database -> databases.put(database.name, database));
+        claimed.forEach(database -> participants.add(database.name));
+        participants.stream().filter(name -> !databases.containsKey(name)).forEach(unseen::add);
         remote.services().keySet().forEach(service -> participants.add(RemoteParticipant.nameOf(service)));
     }
 
@@ -46,9 +58,14 @@ final class ServiceCalls implements BranchCalls {
         return false;
     }
 
+    String anyDatabase(RandomGenerator dice) {
+        List<String> names = List.copyOf(databases.keySet());
+        return names.get(names.size() == 1 ? 0 : dice.nextInt(names.size()));
+    }
+
     /** Work that is its own vote. */
     CompletionStage<Boolean> attempt(BranchId branch) {
-        return local("try", participant -> participant.attempt(branch));
+        return local(branch.participant(), "try", participant -> participant.attempt(branch));
     }
 
     @Override
@@ -56,7 +73,7 @@ final class ServiceCalls implements BranchCalls {
         if (!isLocal(branch.participant())) {
             return orders.send(serviceOf(branch.participant()), participant -> participant.prepare(branch));
         }
-        CompletionStage<Vote> vote = local("prepare", participant -> participant.prepare(branch));
+        CompletionStage<Vote> vote = local(branch.participant(), "prepare", participant -> participant.prepare(branch));
         return remote.bug() == RemoteBug.ANSWERED_BEFORE_PREPARED
                 ? CompletableFuture.completedFuture(Vote.PREPARED)
                 : vote;
@@ -77,7 +94,7 @@ final class ServiceCalls implements BranchCalls {
                         return null;
                     });
         }
-        CompletionStage<Void> told = local("commit", participant -> {
+        CompletionStage<Void> told = local(branch.participant(), "commit", participant -> {
             participant.commit(branch);
             return null;
         });
@@ -87,7 +104,7 @@ final class ServiceCalls implements BranchCalls {
     @Override
     public CompletionStage<Void> rollback(BranchId branch) {
         return isLocal(branch.participant())
-                ? local("rollback", participant -> {
+                ? local(branch.participant(), "rollback", participant -> {
                     participant.rollback(branch);
                     return null;
                 })
@@ -100,33 +117,45 @@ final class ServiceCalls implements BranchCalls {
     @Override
     public CompletionStage<BranchStatus> status(BranchId branch) {
         return isLocal(branch.participant())
-                ? local("status", participant -> participant.status(branch))
+                ? local(branch.participant(), "status", participant -> participant.status(branch))
                 : orders.send(serviceOf(branch.participant()), participant -> participant.status(branch));
     }
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(String participant, int limit) {
+        if (unseen.contains(participant)) {
+            return CompletableFuture.completedFuture(List.of());
+        }
         return isLocal(participant)
-                ? local("in doubt", own -> own.inDoubt(limit))
+                ? local(participant, "in doubt", own -> own.inDoubt(limit))
                 : orders.send(serviceOf(participant), other -> other.inDoubt(limit));
     }
 
     @Override
     public CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch) {
+        if (unseen.contains(participant)) {
+            return CompletableFuture.completedFuture(new BranchesBelow(List.of(), false));
+        }
         return isLocal(participant)
-                ? local("below", own -> own.below(transaction, branch))
+                ? local(participant, "below", own -> own.below(transaction, branch))
                 : orders.send(serviceOf(participant), other -> other.below(transaction, branch));
     }
 
+    @Override
+    public Optional<String> storeIdentity(String participant) {
+        return Optional.of(participant);
+    }
+
     private boolean isLocal(String participant) {
-        return participant.equals(database.name);
+        return databases.containsKey(participant);
     }
 
     private static String serviceOf(String participant) {
         return participant.substring(RemoteParticipant.nameOf("x").length() - 1);
     }
 
-    private <T> CompletionStage<T> local(String label, Function<SimulatedParticipant, T> work) {
+    private <T> CompletionStage<T> local(String name, String label, Function<SimulatedParticipant, T> work) {
+        SimulatedParticipant database = Objects.requireNonNull(databases.get(name));
         return NetworkedDecisionLog.Calls.withTimeout(
                 client,
                 TIMEOUT,

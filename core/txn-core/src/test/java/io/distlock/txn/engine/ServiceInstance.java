@@ -33,6 +33,7 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
     private final Simulation simulation;
     private final SimulatedService service;
     private final VirtualProcess process;
+    private final List<SimulatedParticipant> databases;
     private final boolean begins;
     private final RandomGenerator dice;
     private @Nullable RemoteBranches branches;
@@ -41,12 +42,18 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
     private @Nullable LogRequests logRequests;
     private int roundsLeft;
 
-    ServiceInstance(RemoteWorld remote, SimulatedService service, String name, boolean begins) {
+    ServiceInstance(
+            RemoteWorld remote,
+            SimulatedService service,
+            String name,
+            List<SimulatedParticipant> databases,
+            boolean begins) {
         this.remote = remote;
         this.world = remote.world();
         this.simulation = world.simulation();
         this.service = service;
         this.process = simulation.process(name);
+        this.databases = databases;
         this.begins = begins;
         this.dice = simulation.newRandom();
         this.roundsLeft = 3 + dice.nextInt(4);
@@ -60,7 +67,11 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
     @Override
     public void start() {
         DecisionLog log = world.log().open(process);
-        ServiceCalls calls = new ServiceCalls(remote, process, service.database);
+        ServiceCalls calls = new ServiceCalls(
+                remote,
+                process,
+                databases,
+                remote.bug() == RemoteBug.UNSEEN_DATABASE_IS_EMPTY ? service.databases : databases);
         EngineSetup setup = EngineSetup.of(
                         log,
                         calls,

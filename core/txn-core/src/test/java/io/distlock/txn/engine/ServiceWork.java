@@ -67,7 +67,7 @@ final class ServiceWork {
     }
 
     private void inDatabase(Transaction transaction, Runnable next) {
-        BranchId branch = transaction.enlist(service.database.name);
+        BranchId branch = transaction.enlist(calls.anyDatabase(dice));
         remote.history().enlisted(branch);
         if (dice.nextBoolean()) {
             next.run();

@@ -121,6 +121,11 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
+    PreparedCallsShutdown httpBranchShutdown(IncomingBranches incoming, DistributedTransactionProperties properties) {
+        return new PreparedCallsShutdown(incoming::completingBranches, properties.shutdownTimeout());
+    }
+
+    @Bean
     PropagationPolicy httpBranchPropagationPolicy(HttpBranchProperties properties, Environment environment) {
         return new PropagationPolicy(properties, StrictMode.of(environment));
     }

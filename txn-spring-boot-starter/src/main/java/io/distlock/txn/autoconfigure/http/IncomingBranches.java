@@ -143,6 +143,17 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         return present != null && present.branches().isOverdue(branch);
     }
 
+    /** Lists this instance's prepared branches, except those that recovery fails to complete. */
+    CompletionStage<List<BranchId>> completingBranches() {
+        Serving present = serving;
+        if (present == null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return present.branches().stillPrepared().thenApply(branches -> branches.stream()
+                .filter(branch -> present.engine().recovery().failure(branch).isEmpty())
+                .toList());
+    }
+
     private void tell(Refusal refusal) {
         Level level = reported.add(refusal.reason()) ? Level.WARN : Level.DEBUG; // anyone can cause these
         log.atLevel(level)

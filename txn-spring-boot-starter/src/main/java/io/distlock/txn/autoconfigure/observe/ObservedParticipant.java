@@ -108,6 +108,11 @@ class ObservedParticipant<P extends TransactionParticipant> implements Transacti
     }
 
     @Override
+    public Optional<String> storeIdentity() {
+        return delegate.storeIdentity();
+    }
+
+    @Override
     public void overdue(BranchId branch) throws Exception {
         delegate.overdue(branch);
     }

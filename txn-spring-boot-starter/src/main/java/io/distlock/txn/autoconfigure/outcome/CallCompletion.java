@@ -115,7 +115,8 @@ public final class CallCompletion implements EarlierCalls {
         AfterCallbacks waiting = callbacks;
         if (waiting != null && !waiting.isEmpty()) {
             waiting.takeResourcesExcept(boundBefore);
-            watcher.watch(call.branch(), call.ownBranches(), participants, CallerContext.of(() -> complete(waiting)));
+            watcher.watch(
+                    call.listedBranch(), call.ownBranches(), participants, CallerContext.of(() -> complete(waiting)));
         }
     }
 

@@ -126,8 +126,13 @@ final class Decisions {
         return standing;
     }
 
-    /** See {@link io.distlock.txn.spi.DecisionLog#abort}. */
+    /** See {@link io.distlock.txn.spi.DecisionLog#abort}. A copy of a log reports the decisions that were copied, and records no others. */
     Resolution abort(Connection connection, DecisionRecord record) throws SQLException {
+        LogDatabase database = source.database(connection);
+        if (database.isOfAnotherCopy(record.transaction().incarnation())) {
+            return new Resolution.Recorded(
+                    read(connection, record.transaction()).orElseThrow(() -> ofAnotherCopy(record, database)));
+        }
         try {
             return tryToAbort(connection, record);
         } catch (SQLException e) {
@@ -136,6 +141,13 @@ final class Decisions {
             }
             throw e;
         }
+    }
+
+    private static DecisionLogException ofAnotherCopy(DecisionRecord record, LogDatabase database) {
+        return new DecisionLogException(
+                ("Transaction %s began in a copy of this log outside the database '%s'. If another environment shares the database"
+                                + " server, leave its branches to it. If the log was moved to this database, complete them with logLost")
+                        .formatted(record.transaction(), database.name()));
     }
 
     private Resolution tryToAbort(Connection connection, DecisionRecord record) throws SQLException {

@@ -116,14 +116,17 @@ final class Lifetime {
 
     private void open(CompletableFuture<Incarnation> answer) {
         long from = runtime.nanoTime().getAsLong();
-        Owner owner =
-                new Owner(newIdentity(), true, description, runtime.wallClock().instant());
         steps.run("Opening of an incarnation", connection -> {
                     String log =
                             owners.identity(connection, idPrefix + newIdentity().substring(idPrefix.length()));
                     if (!log.startsWith(idPrefix)) {
                         throw new LogPlacement.OtherServiceException(log, idPrefix);
                     }
+                    Owner owner = new Owner(
+                            owners.newIncarnation(connection, runtime.random()),
+                            true,
+                            description,
+                            runtime.wallClock().instant());
                     owners.open(connection, owner, lease);
                     return new Incarnation(log, owner.incarnation());
                 })

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /** The SQL of identity, owners and leases. Blocks. Thread-safe: it has no state. */
 final class Owners {
@@ -38,6 +39,10 @@ final class Owners {
         }
         return identity(connection)
                 .orElseThrow(() -> new DecisionLogException("The decision log has lost its identity"));
+    }
+
+    String newIncarnation(Connection connection, RandomGenerator random) throws SQLException {
+        return source.database(connection).newIncarnation(random);
     }
 
     /** Makes an owner with a lease, in one transaction: an owner without one would count as gone. */

@@ -19,6 +19,7 @@ final class StatementSource {
     private final JdbcDecisionLogOptions options;
     private final AtomicBoolean isChecked = new AtomicBoolean();
     private volatile @Nullable Statements statements;
+    private volatile @Nullable LogDatabase database;
 
     StatementSource(JdbcDecisionLogOptions options) {
         this.options = options;
@@ -39,6 +40,15 @@ final class StatementSource {
                 warn(connection, dialect);
             }
             statements = known;
+        }
+        return known;
+    }
+
+    LogDatabase database(Connection connection) throws SQLException {
+        LogDatabase known = database;
+        if (known == null) {
+            known = LogDatabase.of(connection, this, options.tablePrefix());
+            database = known;
         }
         return known;
     }

@@ -1,0 +1,86 @@
+package io.distlock.txn.remote;
+
+import io.distlock.txn.engine.BranchCalls;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this instance may acknowledge COMMIT for a delivery that another instance prepared. The initiator deletes the decision
+ * after an acknowledgement, so a branch in a store that this instance cannot see would then roll back. {@code Deployment.tla} models the rules.
+ *
+ * <p>Thread-safe: the waiting deliveries are guarded by this object.
+ */
+final class CommitEvidence {
+
+    /** Several recovery passes with the default settings, in which an instance that sees the branch reads the decision. */
+    static final Duration RECOVERY_WAIT = Duration.ofSeconds(20);
+
+    /** After this, the initiator records a hazard: it keeps the decision, stops retrying and alerts an operator. */
+    static final Duration HAZARD_AFTER = Duration.ofMinutes(10);
+
+    private static final Logger log = LoggerFactory.getLogger(CommitEvidence.class);
+    private static final int WAITING_MAX = 100_000;
+
+    private final BranchCalls calls;
+    private final LongSupplier nanoTime;
+    private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+
+    CommitEvidence(BranchCalls calls, LongSupplier nanoTime) {
+        this.calls = calls;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Returns the response to a COMMIT after which none of the delivery's branches is prepared in this instance's stores.
+     *
+     * @param found whether any of them was found there
+     */
+    BranchOutcome outcome(BranchCommand commit, boolean found) {
+        Optional<String> fingerprint = BranchNumber.storesIn(commit.branch());
+        if (fingerprint.isEmpty()) { // a delivery without a fingerprint has one store
+            return found || waitFor(commit).hasLasted(RECOVERY_WAIT)
+                    ? BranchOutcome.COMMITTED
+                    : BranchOutcome.UNFINISHED;
+        }
+        Stores stores = Stores.of(calls);
+        return stores.include(fingerprint.get()) ? BranchOutcome.COMMITTED : withoutItsStores(commit, stores);
+    }
+
+    private BranchOutcome withoutItsStores(BranchCommand commit, Stores stores) {
+        Waiting wait = waitFor(commit);
+        if (wait.hasLasted(RECOVERY_WAIT) && wait.reported.compareAndSet(false, true)) {
+            log.warn(
+                    "Cannot confirm the commit of branch {}/{}: the instance that prepared it had a data source or participant that this"
+                            + " instance lacks (it has {}). Start an instance with the former configuration. Until then, the initiator keeps the decision",
+                    commit.transaction(),
+                    commit.branch(),
+                    stores);
+        }
+        return wait.hasLasted(HAZARD_AFTER) ? BranchOutcome.HAZARD : BranchOutcome.UNFINISHED;
+    }
+
+    /** Forgetting the oldest delivery only restarts its wait. */
+    private synchronized Waiting waitFor(BranchCommand commit) {
+        Waiting wait = waiting.computeIfAbsent(commit.transaction() + "/" + commit.branch(), key -> new Waiting());
+        if (waiting.size() > WAITING_MAX) {
+            waiting.remove(waiting.keySet().iterator().next());
+        }
+        return wait;
+    }
+
+    private final class Waiting {
+
+        final AtomicBoolean reported = new AtomicBoolean();
+        private final long sinceNanos = nanoTime.getAsLong();
+
+        boolean hasLasted(Duration duration) {
+            return nanoTime.getAsLong() - sinceNanos >= duration.toNanos();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.distlock.txn.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Transactions across services whose instances see different databases, alongside a copy of the environment. */
+@ExtendWith(SilentLog.class)
+class DeploymentSimulationTests {
+
+    @Test
+    void transactionsAreAtomicAndComplete() {
+        Seeds.first(200)
+                .sometimes(DeploymentScenario.SOMETIMES)
+                .run(simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).play());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNSEEN_DATABASE_IS_EMPTY", "COPIED_LOG_ABORTS"})
+    void deliberateBugIsCaughtAsLostCommit(RemoteBug bug) {
+        Seeds.Finding finding = Seeds.first(2_000)
+                .sometimes(DeploymentScenario.SOMETIMES)
+                .mustCatch(bug.name(), simulation -> new DeploymentScenario(simulation, bug).play());
+
+        assertThat(finding.failure()).hasMessageContainingAll("ROLLED_BACK", "COMMIT");
+    }
+}
