@@ -146,7 +146,7 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public void answered(BranchId called, List<VotedBranch> votes) {
-        if (branches.addAndGet(Math.max(votes.size() - 1, 0)) > DecisionRecord.BRANCHES_MAX) {
+        if (branches.addAndGet(VotedBranch.addedBy(votes)) > DecisionRecord.BRANCHES_MAX) {
             setRollbackOnly(tooManyBranches());
         }
         on(() -> protocol.answered(called, votes, setup.calls().participants()));

@@ -42,6 +42,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
 
     private int numbers;
+    private int adopted;
     private boolean finishing;
     private boolean voted;
     private boolean undone;
@@ -223,7 +224,8 @@ public final class SubordinateTransaction implements AdoptingTransaction {
             if (inTime) {
                 branches.put(called, Progress.ENDED);
             }
-            if (branches.size() > DecisionRecord.BRANCHES_MAX) {
+            adopted += VotedBranch.addedBy(votes);
+            if (numbers + adopted > DecisionRecord.BRANCHES_MAX - 1) {
                 setRollbackOnly(tooManyBranches());
             }
         }

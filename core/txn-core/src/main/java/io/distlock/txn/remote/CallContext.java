@@ -20,6 +20,22 @@ record CallContext(
     /** No encoding of 16 bytes ends with it, and earlier versions do not interpret a nonce. */
     private static final String FIRST = "_";
 
+    /** Starts the nonce of a caller that counts only prepared votes toward its limit of branches. */
+    private static final String COUNTS_PREPARED = "__";
+
+    /** An earlier caller counts the extra vote of a fingerprint as a branch, so it receives at most four. */
+    private static final int EARLY_CALL_MAX = 7;
+
+    static String markedAsCountingPrepared(String nonce) {
+        return COUNTS_PREPARED + nonce.substring(COUNTS_PREPARED.length());
+    }
+
+    /** Whether the caller has room for the vote that a fingerprint of the called service's stores adds. */
+    boolean hasRoomForStores() {
+        return nonce.startsWith(COUNTS_PREPARED)
+                || Integer.parseInt(branch.substring(branch.lastIndexOf('.') + 1)) <= EARLY_CALL_MAX;
+    }
+
     /** Tells the service that it has no other branch of the transaction, which saves it a query. */
     static String markedAsFirst(String nonce) {
         return nonce.substring(0, nonce.length() - 1) + FIRST;

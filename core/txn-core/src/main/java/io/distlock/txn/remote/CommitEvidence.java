@@ -3,8 +3,10 @@ package io.distlock.txn.remote;
 import io.distlock.txn.engine.BranchCalls;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -14,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Decides whether this instance may acknowledge COMMIT for a delivery that another instance prepared. The initiator deletes the decision
  * after an acknowledgement, so a branch in a store that this instance cannot see would then roll back. {@code Deployment.tla} models the rules.
  *
- * <p>Thread-safe: the waiting deliveries are guarded by this object.
+ * <p>Thread-safe: the remembered deliveries are guarded by this object.
  */
 final class CommitEvidence {
 
@@ -26,10 +28,12 @@ final class CommitEvidence {
 
     private static final Logger log = LoggerFactory.getLogger(CommitEvidence.class);
     private static final int WAITING_MAX = 100_000;
+    private static final int FOUND_MAX = 10_000;
 
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
+    private final Set<String> found = new LinkedHashSet<>();
 
     CommitEvidence(BranchCalls calls, LongSupplier nanoTime) {
         this.calls = calls;
@@ -39,12 +43,12 @@ final class CommitEvidence {
     /**
      * Returns the response to a COMMIT after which none of the delivery's branches is prepared in this instance's stores.
      *
-     * @param found whether any of them was found there
+     * @param foundNow whether any of them was found there
      */
-    BranchOutcome outcome(BranchCommand commit, boolean found) {
+    BranchOutcome outcome(BranchCommand commit, boolean foundNow) {
         Optional<String> fingerprint = BranchNumber.storesIn(commit.branch());
         if (fingerprint.isEmpty()) { // a delivery without a fingerprint has one store
-            return found || waitFor(commit).hasLasted(RECOVERY_WAIT)
+            return wasFound(commit, foundNow) || waitFor(commit).hasLasted(RECOVERY_WAIT)
                     ? BranchOutcome.COMMITTED
                     : BranchOutcome.UNFINISHED;
         }
@@ -65,9 +69,21 @@ final class CommitEvidence {
         return wait.hasLasted(HAZARD_AFTER) ? BranchOutcome.HAZARD : BranchOutcome.UNFINISHED;
     }
 
+    /** Remembers the evidence, because a retry after a lost response finds nothing in a store that forgets. */
+    private synchronized boolean wasFound(BranchCommand commit, boolean now) {
+        if (now && found.add(key(commit)) && found.size() > FOUND_MAX) {
+            found.remove(found.iterator().next());
+        }
+        return found.contains(key(commit));
+    }
+
+    private static String key(BranchCommand commit) {
+        return commit.transaction() + "/" + commit.branch();
+    }
+
     /** Forgetting the oldest delivery only restarts its wait. */
     private synchronized Waiting waitFor(BranchCommand commit) {
-        Waiting wait = waiting.computeIfAbsent(commit.transaction() + "/" + commit.branch(), key -> new Waiting());
+        Waiting wait = waiting.computeIfAbsent(key(commit), key -> new Waiting());
         if (waiting.size() > WAITING_MAX) {
             waiting.remove(waiting.keySet().iterator().next());
         }

@@ -45,9 +45,10 @@ public final class OutgoingCalls {
         BranchId branch = adopting.enlistCall(RemoteParticipant.nameOf(target));
         Instant now = runtime.wallClock().instant().truncatedTo(ChronoUnit.MILLIS);
         Duration remaining = Duration.ofMillis(Math.max(transaction.remaining().toMillis(), 1));
-        String nonce = adopting.isFirstToReach(branch, RemoteParticipant::isService)
-                ? CallContext.markedAsFirst(runtime.nonce())
-                : runtime.nonce();
+        String nonce = CallContext.markedAsCountingPrepared(runtime.nonce());
+        if (adopting.isFirstToReach(branch, RemoteParticipant::isService)) {
+            nonce = CallContext.markedAsFirst(nonce);
+        }
         CallContext context = new CallContext(transaction.id(), branch.branch(), target, now, remaining, nonce);
         return new OutgoingCall(adopting, branch, context, runtime.keys());
     }

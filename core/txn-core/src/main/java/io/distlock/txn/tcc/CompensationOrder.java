@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 final class CompensationOrder {
 
     static final String FIELD = "compensating";
+
+    private static final Pattern STORES = Pattern.compile("[.]0[.][0-9]+(?=[.][0-9]+$)");
 
     private final RowSteps steps;
     private final BranchRows rows;
@@ -150,9 +153,9 @@ final class CompensationOrder {
         return Arrays.mismatch(levels(one).toArray(), levels(other).toArray());
     }
 
-    /** The levels alternate between branches and deliveries: {@code 2.0471193.1} is the first branch of one delivery of call 2. */
+    /** The levels alternate between branches and deliveries: {@code 2.0471193.1} is the first branch of one delivery of call 2. A fingerprint of stores is no level. */
     private static List<String> levels(BranchId branch) {
-        return List.of(branch.branch().split("[.]", -1));
+        return List.of(STORES.matcher(branch.branch()).replaceFirst("").split("[.]", -1));
     }
 
     private static boolean isMarked(BranchRow row) {

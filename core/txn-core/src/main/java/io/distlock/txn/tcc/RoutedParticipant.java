@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A participant whose branches stand in several databases. The process that ran a try remembers where; others look for the branch.
@@ -113,6 +114,12 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
     @Override
     public Object branchStore() {
         return List.of(participant.branchStore(), routing);
+    }
+
+    /** Depends on the keys, because an instance finds no branches in a database that its routing does not list. */
+    @Override
+    public Optional<String> storeIdentity() {
+        return Optional.of("routed:" + String.join(",", new TreeSet<>(routing.all())));
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.FakeParticipant;
 import io.distlock.txn.remote.BranchCommand.Kind;
+import io.distlock.txn.spi.DecisionRecord;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -110,6 +112,34 @@ class CommitEvidenceTests {
                         path -> assertThat(path).matches(".*/1\\.\\d{7}\\.2\\.\\d{7}/commit"));
         assertThat(List.of(services.stock, added, services.ledger))
                 .allSatisfy(participant -> assertThat(participant.inDoubt(10)).isEmpty());
+    }
+
+    @Test
+    void extraVoteOfAFingerprintDoesNotLowerTheLimitOfCalls() {
+        RemoteBranches inventory =
+                services.service("inventory", services.calls(services.stock, new FakeParticipant("outbox")), 21);
+        services.addresses.put("inventory", inventory);
+        Transaction transaction = services.begin();
+
+        for (int i = 0; i < DecisionRecord.BRANCHES_MAX; i++) {
+            services.call(transaction, "inventory", inventory, Services::reserve);
+        }
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
+        assertThat(services.sent).allMatch(path -> path.contains(".0."));
+    }
+
+    @Test
+    void callerOfAnEarlierReleaseReceivesFingerprintsOnlyForItsFirstCalls() {
+        String nonce = "A".repeat(22);
+
+        assertThat(call("7", nonce).hasRoomForStores()).isTrue();
+        assertThat(call("9", nonce).hasRoomForStores()).isFalse();
+        assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores()).isTrue();
+    }
+
+    private static CallContext call(String branch, String nonce) {
+        return new CallContext(TRANSACTION, branch, "inventory", Instant.EPOCH, Duration.ofSeconds(1), nonce);
     }
 
     private static Stores stores(String... identities) {

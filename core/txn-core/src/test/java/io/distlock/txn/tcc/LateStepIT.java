@@ -133,6 +133,24 @@ class LateStepIT {
         assertThat(journal).containsExactly("pick", "label", "load");
     }
 
+    @Test
+    void fingerprintOfStoresDoesNotHideThatAFallbackFollowsItsOwnCall() throws Exception {
+        run(Fence.LOCAL_TX, "1.7.1.9.1", "pick");
+        rollBack(Fence.LOCAL_TX, "1.7.1.9.1");
+
+        run(Fence.LOCAL_TX, "1.7.0.7654321.2", "fallback", Duration.ofMinutes(1));
+
+        assertThat(journal).endsWith("fallback");
+    }
+
+    @Test
+    void fingerprintOfStoresDoesNotHideThatTheCallerWasCompensated() throws Exception {
+        run(Fence.LOCAL_TX, "1.7.0.7654321.1", "pick");
+        rollBack(Fence.LOCAL_TX, "1.7.0.7654321.1");
+
+        assertThatThrownBy(() -> run(Fence.LOCAL_TX, "1.7.2.9.1", "load")).isInstanceOf(TryRefusedException.class);
+    }
+
     private void run(Fence fence, String number, String name) {
         run(fence, number, name, Duration.ZERO);
     }

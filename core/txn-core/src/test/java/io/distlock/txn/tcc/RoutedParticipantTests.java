@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,20 @@ class RoutedParticipantTests extends LedgerContract {
             steps.addAll(database.stepsOf(entry));
         }
         return steps;
+    }
+
+    @Test
+    void instanceThatLacksATenantHasAnotherStoreIdentity() {
+        TransactionParticipant participant = ledger(true).participants().get(0);
+        Optional<String> withAllTenants = participant.storeIdentity();
+
+        BranchDatabase south = DATABASES.remove("south");
+        try {
+            assertThat(participant.storeIdentity()).isPresent().isNotEqualTo(withAllTenants);
+        } finally {
+            DATABASES.put("south", south);
+        }
+        assertThat(participant.storeIdentity()).isEqualTo(withAllTenants);
     }
 
     @Test

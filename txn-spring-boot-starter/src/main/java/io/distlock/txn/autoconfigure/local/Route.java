@@ -72,17 +72,19 @@ final class Route {
     }
 
     /**
-     * Whether the transaction's connection can replace one of another target. Besides the location, this requires the same user, because
-     * routes can differ only in their privileges or row-level security. Borrows a connection of the other target.
+     * Whether the transaction's connection can replace one of another target. Besides the location, this requires the same user and URL,
+     * because routes can differ only in their privileges or session settings. Borrows a connection of the other target.
      */
     boolean hasSameDatabase(DataSource other) {
         Connection bound = DataSourceUtils.getConnection(dataSource);
         try {
             DatabaseLocation location = DatabaseLocation.of(bound);
             String user = bound.getMetaData().getUserName();
+            String url = bound.getMetaData().getURL();
             try (Connection connection = other.getConnection()) {
                 return DatabaseLocation.of(connection).equals(location)
-                        && Objects.equals(connection.getMetaData().getUserName(), user);
+                        && Objects.equals(connection.getMetaData().getUserName(), user)
+ && Objects.equals(connection.getMetaData().getURL(), url);
             }
         } catch (SQLException e) {
             throw new CannotCreateTransactionException(

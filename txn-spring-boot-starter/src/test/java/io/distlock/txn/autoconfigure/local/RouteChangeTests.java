@@ -2,6 +2,9 @@ package io.distlock.txn.autoconfigure.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -10,6 +13,9 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.jdbc.DistributedTransactionJdbcAutoConfiguration;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +101,33 @@ class RouteChangeTests {
                 .hasMessageContaining(CHANGED);
 
         assertThat(rows(west)).isEmpty();
+    }
+
+    @Test
+    void routeThatDiffersInItsSessionSettingsIsRejected() {
+        dataSource = router(
+                () -> route,
+                Map.of("east", east, "tenant", new DriverManagerDataSource(east.getUrl() + ";LOCK_TIMEOUT=77") {
+                    @Override
+                    public Connection getConnection() throws SQLException {
+                        return reportingUrl(super.getConnection(), String.valueOf(getUrl()));
+                    }
+                }));
+
+        assertThatThrownBy(() -> transact(manager -> {
+                    write(manager, "east");
+                    write(manager, "tenant");
+                }))
+                .hasMessageContaining(CHANGED);
+    }
+
+    /** H2 omits the settings from the URL that it reports, unlike the drivers of PostgreSQL and MySQL. */
+    private static Connection reportingUrl(Connection connection, String url) throws SQLException {
+        DatabaseMetaData metaData = mock(DatabaseMetaData.class, delegatesTo(connection.getMetaData()));
+        doReturn(url).when(metaData).getURL();
+        Connection reporting = mock(Connection.class, delegatesTo(connection));
+        doReturn(metaData).when(reporting).getMetaData();
+        return reporting;
     }
 
     @Test

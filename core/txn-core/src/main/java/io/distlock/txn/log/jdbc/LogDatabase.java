@@ -13,14 +13,14 @@ import java.util.zip.CRC32;
 /**
  * The database that holds a log, as far as it distinguishes the log from its copies. A copy has the same log id, and MySQL lists prepared
  * branches server-wide, so the copy's recovery finds the original's branches. To let it recognize them, the id of an incarnation consists of
- * eight random digits, four digits of a hash of the database name, and four check digits that distinguish it from a wholly random id.
+ * ten random digits, three digits of a hash of the database name, and three check digits that distinguish it from a wholly random id.
  *
  * <p>The server's identity is left out, because a promoted replica must recover the transactions of its former primary.
  */
 record LogDatabase(String name) {
 
-    private static final int RANDOM_END = 8;
-    private static final int DATABASE_END = 12;
+    private static final int RANDOM_END = 10;
+    private static final int DATABASE_END = 13;
 
     /** Asks the server, because a pooler can give the database another name in the URL. */
     static LogDatabase of(Connection connection, StatementSource source, String tablePrefix) throws SQLException {
@@ -38,11 +38,11 @@ record LogDatabase(String name) {
     }
 
     String newIncarnation(RandomGenerator random) {
-        String checked = HexFormat.of().toHexDigits(random.nextInt()) + hash(name);
+        String checked = HexFormat.of().toHexDigits(random.nextLong(), RANDOM_END) + hash(name);
         return checked + hash(checked);
     }
 
-    /** Whether the incarnation was opened in a database with another name. False for random ids, which earlier releases write. */
+    /** Whether the incarnation was opened in a database with another name. One in 4,096 of the random ids that earlier releases write passes for one. */
     boolean isOfAnotherCopy(String incarnation) {
         return incarnation.endsWith(hash(incarnation.substring(0, DATABASE_END)))
                 && !incarnation.startsWith(hash(name), RANDOM_END);
@@ -52,6 +52,6 @@ record LogDatabase(String name) {
     private static String hash(String text) {
         CRC32 crc = new CRC32();
         crc.update(text.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().toHexDigits((short) crc.getValue());
+        return HexFormat.of().toHexDigits(crc.getValue(), DATABASE_END - RANDOM_END);
     }
 }
