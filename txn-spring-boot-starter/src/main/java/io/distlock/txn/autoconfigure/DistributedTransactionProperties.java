@@ -62,8 +62,8 @@ public record DistributedTransactionProperties(
     /**
      * Settings of calls to participants.
      *
-     * @param threads Maximum number of concurrent calls, including on virtual threads.
-     * @param queueSize Maximum number of queued calls. Further calls fail and are retried.
+     * @param threads Maximum number of concurrent calls per database or service, including on virtual threads.
+     * @param queueSize Maximum number of queued calls per database or service. Further calls fail and are retried.
      * @param timeout Timeout after which a call is interrupted and its outcome is unknown.
      * @param parallelFrom Latency from which XA databases are called in parallel. Faster ones are called sequentially
      *     by the committing thread. Use 0 to always call in parallel.

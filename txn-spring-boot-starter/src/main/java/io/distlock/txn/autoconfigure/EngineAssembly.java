@@ -68,7 +68,7 @@ final class EngineAssembly {
         } catch (TransactionConfigurationException refused) {
             throw withRefusalOfLog(refused, name);
         }
-        EngineThreads threads = EngineThreads.start(name, properties.participants(), virtualThreads, customizers);
+        EngineThreads threads = new EngineThreads(name, properties.participants(), virtualThreads, customizers);
         DecisionLogFactory.Created created;
         try {
             created = logs.create(name, process, threads.timer());
@@ -78,7 +78,7 @@ final class EngineAssembly {
         }
         ParticipantCalls calls = new ParticipantCalls(
                 participants,
-                threads.calls(),
+                threads::newCallPool,
                 threads.timer(),
                 properties.participants().timeout(),
                 properties.participants().parallelFrom());
@@ -117,7 +117,7 @@ final class EngineAssembly {
 
     /** Participants and the log may both lack their tables: one start tells all of it. */
     private TransactionConfigurationException withRefusalOfLog(TransactionConfigurationException refused, String name) {
-        EngineThreads threads = EngineThreads.start(name, properties.participants(), virtualThreads, List.of());
+        EngineThreads threads = new EngineThreads(name, properties.participants(), virtualThreads, List.of());
         try {
             logs.create(name, process, threads.timer()).close().run();
             return refused;

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties.Participants;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -13,37 +14,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
-/**
- * Threads of one engine.
- *
- * @param timer short tasks of the engine and its log
- * @param calls calls to participants, which block
- */
-record EngineThreads(ScheduledExecutorService timer, ExecutorService calls) {
+/** The threads of one engine: a timer, and bounded pools for calls that block. Idle pools have no threads. Thread-safe. */
+final class EngineThreads {
 
     private static final int TIMER_THREADS = 2;
     private static final int IDLE_SECONDS = 30;
 
+    private final Participants settings;
+    private final List<TransactionEngineCustomizer> customizers;
+    private final ScheduledThreadPoolExecutor timer;
+    private final ThreadFactory callThreads;
+    private final List<ExecutorService> pools = new CopyOnWriteArrayList<>();
+    private final ExecutorService calls;
+
     /**
-     * Starts them.
-     *
-     * @param virtual whether calls run on virtual threads, as few of them as of others: what they call has its limits too
-     * @param customizers are asked at each call what it takes along
+     * @param virtual whether calls run on virtual threads, with the same limit, because the resources that they use are limited too
+     * @param customizers pass context from the calling thread to each call
      */
-    static EngineThreads start(
-            String log, Participants settings, boolean virtual, List<TransactionEngineCustomizer> customizers) {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(TIMER_THREADS, named("distlock-txn-%s-timer-".formatted(log)));
+    EngineThreads(String log, Participants settings, boolean virtual, List<TransactionEngineCustomizer> customizers) {
+        this.settings = settings;
+        this.customizers = customizers;
+        this.timer = new ScheduledThreadPoolExecutor(TIMER_THREADS, named("distlock-txn-%s-timer-".formatted(log)));
         timer.setRemoveOnCancelPolicy(true);
         String prefix = "distlock-txn-%s-call-".formatted(log);
-        ThreadPoolExecutor calls =
+        this.callThreads = virtual ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory() : named(prefix);
+        this.calls = newCallPool();
+    }
+
+    /** Runs short tasks of the engine and its log. */
+    ScheduledExecutorService timer() {
+        return timer;
+    }
+
+    /** Runs blocking work that belongs to no participant. */
+    ExecutorService calls() {
+        return calls;
+    }
+
+    /** Creates a pool that is closed together with the others. */
+    ExecutorService newCallPool() {
+        ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
                         settings.threads(),
                         settings.threads(),
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(settings.queueSize()),
-                        virtual ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory() : named(prefix)) {
+                        callThreads) {
 
                     @Override
                     public void execute(Runnable call) {
@@ -54,16 +71,25 @@ record EngineThreads(ScheduledExecutorService timer, ExecutorService calls) {
                         super.execute(task);
                     }
                 };
-        calls.allowCoreThreadTimeOut(true);
-        return new EngineThreads(timer, calls);
+        pool.allowCoreThreadTimeOut(true);
+        pools.add(pool);
+        return pool;
     }
 
-    /** Ends the threads, and waits a moment for calls that were interrupted. */
-    void close(Duration patience) {
-        calls.shutdownNow();
+    /** Rejects new calls. Running and queued calls continue. */
+    void rejectCalls() {
+        pools.forEach(ExecutorService::shutdown);
+    }
+
+    /** Stops the threads, and waits up to the timeout for the interrupted calls. */
+    void close(Duration timeout) {
+        pools.forEach(ExecutorService::shutdownNow);
         timer.shutdownNow();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
-            calls.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+            for (ExecutorService pool : pools) {
+                pool.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

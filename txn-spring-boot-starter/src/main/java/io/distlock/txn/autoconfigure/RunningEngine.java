@@ -143,7 +143,7 @@ public final class RunningEngine {
                     name,
                     OutsideText.of(engine.reports()));
         }
-        threads.calls().shutdown();
+        threads.rejectCalls();
         try {
             created.close().run();
         } catch (RuntimeException e) {

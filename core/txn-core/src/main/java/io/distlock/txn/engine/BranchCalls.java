@@ -98,6 +98,12 @@ public interface BranchCalls {
                 .thenApply(doubts -> BranchesBelow.among(doubts, transaction, branch));
     }
 
+    /** As {@link #below}, but may fail early while other such reads are waiting for a slow store. */
+    default CompletionStage<BranchesBelow> belowUnlessSlow(
+            String participant, TransactionId transaction, String branch) {
+        return below(participant, transaction, branch);
+    }
+
     /** See {@link io.distlock.txn.spi.TransactionParticipant#branchStore}. */
     default Object branchStore(String participant) {
         return participant;

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +58,8 @@ public final class ParticipantCalls implements BranchCalls {
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
     private final Map<String, Semaphore> backgroundRollbacks = new ConcurrentHashMap<>();
     private final ReverseRollbacks reverseRollbacks = new ReverseRollbacks(this::rollbackNow);
-    private final ExecutorService threads;
+    private final Map<String, Store> stores = new HashMap<>();
+    private final ExecutorService otherThreads;
     private final ScheduledExecutorService timer;
     private final Duration timeout;
     private final long parallelFromNanos;
@@ -88,6 +90,22 @@ public final class ParticipantCalls implements BranchCalls {
             ScheduledExecutorService timer,
             Duration timeout,
             Duration parallelFrom) {
+        this(participants, () -> threads, timer, timeout, parallelFrom);
+    }
+
+    /**
+     * Calls with separate threads for each {@linkplain TransactionParticipant#branchStore() store}. Calls that wait for one store, such as a
+     * TCC table behind an exhausted pool, then cannot delay the commit in another store that would free the pool.
+     *
+     * @param threads asked once for each store and once for {@link #later}; the executors are bounded, and not shut down here
+     */
+    public ParticipantCalls(
+            Collection<? extends TransactionParticipant> participants,
+            Supplier<ExecutorService> threads,
+            ScheduledExecutorService timer,
+            Duration timeout,
+            Duration parallelFrom) {
+        Map<Object, Store> byKey = new HashMap<>();
         for (TransactionParticipant participant : participants) {
             TransactionParticipant other = this.participants.put(participant.name(), participant);
             if (other != null) {
@@ -98,8 +116,13 @@ public final class ParticipantCalls implements BranchCalls {
                                 participant.getClass().getName()));
             }
             responseTimes.put(participant.name(), new ResponseTime());
+            stores.put(
+                    participant.name(),
+                    byKey.computeIfAbsent(
+                            participant.branchStore(),
+                            key -> new Store(threads.get(), new SlowStoreLimit(participant.name(), timer))));
         }
-        this.threads = threads;
+        this.otherThreads = threads.get();
         this.timer = timer;
         this.timeout = timeout;
         this.parallelFromNanos = parallelFrom.toNanos();
@@ -202,19 +225,31 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(String participant, int limit) {
-        return call("branches in doubt of " + participant, () -> of(participant).inDoubt(limit));
+        return call(threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+                .inDoubt(limit));
     }
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(
             String participant, String log, Optional<BranchId> after, int limit) {
-        return call("branches in doubt of " + participant, () -> of(participant).inDoubt(log, after, limit));
+        return call(threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+                .inDoubt(log, after, limit));
     }
 
     @Override
     public CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch) {
-        return call("branches of %s below %s/%s".formatted(participant, transaction, branch), () -> of(participant)
-                .below(transaction, branch));
+        return call(
+                threadsOf(participant),
+                "branches of %s below %s/%s".formatted(participant, transaction, branch),
+                () -> of(participant).below(transaction, branch));
+    }
+
+    @Override
+    public CompletionStage<BranchesBelow> belowUnlessSlow(
+            String participant, TransactionId transaction, String branch) {
+        return Objects.requireNonNull(stores.get(participant), participant)
+                .reads()
+                .read(() -> below(participant, transaction, branch));
     }
 
     @Override
@@ -229,7 +264,7 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public void overdue(BranchId branch) {
-        later(() -> {
+        later(threadsOf(branch.participant()), () -> {
             try {
                 of(branch.participant()).overdue(branch);
             } catch (Exception e) {
@@ -240,7 +275,17 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public void later(Runnable task) {
-        call("end of overdue work", Executors.callable(task));
+        later(otherThreads, task);
+    }
+
+    private void later(ExecutorService threads, Runnable task) {
+        call(threads, "end of overdue work", Executors.callable(task));
+    }
+
+    /** The call for an unknown participant fails through its stage, like any other. */
+    private ExecutorService threadsOf(String participant) {
+        Store store = stores.get(participant);
+        return store != null ? store.threads() : otherThreads;
     }
 
     private TransactionParticipant of(String name) {
@@ -296,7 +341,7 @@ public final class ParticipantCalls implements BranchCalls {
         };
         Duration limit = here.get();
         if (limit == null) {
-            return call(what + branch, timed(branch, logged));
+            return call(threadsOf(branch.participant()), what + branch, timed(branch, logged));
         }
         here.remove(); // for this call only: what its answer leads to is done elsewhere
         return callHere(what, branch, logged, Math.min(limit.toNanos(), timeout.toNanos()));
@@ -370,7 +415,7 @@ public final class ParticipantCalls implements BranchCalls {
         };
     }
 
-    private <T extends @Nullable Object> CompletionStage<T> call(String what, Callable<T> call) {
+    private <T extends @Nullable Object> CompletionStage<T> call(ExecutorService threads, String what, Callable<T> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (inCall.get() != null) {
             // a participant that runs a transaction of its own: were all threads in such, none were left for what they
@@ -417,6 +462,8 @@ public final class ParticipantCalls implements BranchCalls {
             answer.completeExceptionally(e);
         }
     }
+
+    private record Store(ExecutorService threads, SlowStoreLimit reads) {}
 
     /**
      * How quickly a participant answers. Kept near the quickest of its latest answers, so that a process without free CPU does not make it

@@ -71,10 +71,16 @@ final class ForeignLogRecovery {
      */
     void startPasses(String ownLog, List<InDoubtBranch> seen) {
         Set<String> due = dueLogs(seen);
-        start(ownLog, due);
         if (seen.size() >= options.branchesMax()) {
+            start(ownLog, due);
             startHidden(ownLog, due);
-        } else { // phase two may have finished the branches of a log
+        } else {
+            // A participant that could not be listed would delay the scans after its own.
+            start(
+                    ownLog,
+                    due,
+                    seen.stream().map(doubt -> doubt.branch().participant()).collect(Collectors.toSet()));
+            // Phase two may have finished the branches of a log.
             resumeAfter.keySet().removeIf(source -> isIdle(source, due));
             failedScans.keySet().removeIf(source -> isIdle(source, due));
         }
@@ -110,16 +116,20 @@ final class ForeignLogRecovery {
     }
 
     private void start(String ownLog, Set<String> ids) {
+        start(ownLog, ids, setup.calls().participants());
+    }
+
+    private void start(String ownLog, Set<String> ids, Set<String> participants) {
         for (String id : new TreeSet<>(ids)) {
             if (!id.equals(ownLog) && logs.hasOwner(id) && running.add(id)) {
-                var unused = pass(id).whenComplete((done, failure) -> running.remove(id));
+                var unused = pass(id, participants).whenComplete((done, failure) -> running.remove(id));
             }
         }
     }
 
-    private CompletionStage<Void> pass(String id) {
+    private CompletionStage<Void> pass(String id, Set<String> participants) {
         CompletionStage<Void> pass = done();
-        for (String participant : new TreeSet<>(setup.calls().participants())) {
+        for (String participant : new TreeSet<>(participants)) {
             pass = pass.thenCompose(previous -> new Scan(new Source(id, participant)).run());
         }
         return pass;

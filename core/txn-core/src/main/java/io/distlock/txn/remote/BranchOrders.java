@@ -178,13 +178,17 @@ final class BranchOrders {
 
     /**
      * Reads each store once, and acts on its branches without waiting for the other stores. Reading the TCC table needs a pooled connection,
-     * and all of these may be waiting for the rows of an XA branch that this command ends.
+     * and all of these may be waiting for the rows of an XA branch that this command ends. The response must not wait for such a store
+     * either: it would occupy a thread that the sender needs for the next command. The read then fails, and the sender retries.
      */
     private <R> CompletionStage<Visit<R>> below(
             BranchCommand command, String branch, Function<List<BranchId>, CompletionStage<List<R>>> action) {
         Map<Object, List<String>> byStore = calls.participants().stream()
                 .collect(Collectors.groupingBy(calls::branchStore, LinkedHashMap::new, Collectors.toList()));
-        return all(List.copyOf(byStore.values()), group -> calls.below(group.get(0), command.transaction(), branch)
+        Function<String, CompletionStage<BranchesBelow>> read = Stores.of(calls).areSeveral()
+                ? participant -> calls.belowUnlessSlow(participant, command.transaction(), branch)
+                : participant -> calls.below(participant, command.transaction(), branch);
+        return all(List.copyOf(byStore.values()), group -> read.apply(group.get(0))
                         .thenCompose(stored -> {
                             BranchesBelow found = withBranchesOf(group, stored);
                             return action.apply(found.branches()).thenApply(results -> new Visit<>(found, results));

@@ -13,9 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The branches that other services have in this one: accepts calls that belong to a transaction, and orders to commit or roll back.
@@ -142,18 +141,33 @@ public final class RemoteBranches {
                 branch, runtime.nanoTime().getAsLong() - options.clockSkew().toNanos());
     }
 
-    /** Lists the branches that this instance prepared for calls and that are still prepared. Asks their participants. */
+    /**
+     * Lists the branches that this instance prepared for calls and that are still prepared. Fails if a participant cannot be listed and the
+     * others have none.
+     */
     public CompletionStage<List<BranchId>> stillPrepared() {
         Set<BranchId> prepared = incomingCalls.prepared();
-        CompletionStage<List<BranchId>> found = CompletableFuture.completedFuture(List.of());
-        for (String participant : prepared.stream().map(BranchId::participant).collect(Collectors.toSet())) {
-            found = found.thenCombine(
-                    calls.inDoubt(participant, BranchesBelow.LOOKED_AT_MAX), (others, listed) -> Stream.concat(
-                                    others.stream(),
-                                    listed.stream().map(InDoubtBranch::branch).filter(prepared::contains))
-                            .toList());
-        }
-        return found;
+        List<CompletableFuture<List<InDoubtBranch>>> listings = prepared.stream()
+                .map(BranchId::participant)
+                .distinct()
+                .map(participant ->
+                        calls.inDoubt(participant, BranchesBelow.LOOKED_AT_MAX).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(listings.toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> {
+                    List<BranchId> found = listings.stream()
+                            .filter(listing -> !listing.isCompletedExceptionally())
+                            .flatMap(listing -> listing.join().stream())
+                            .map(InDoubtBranch::branch)
+                            .filter(prepared::contains)
+                            .toList();
+                    if (failure != null && found.isEmpty()) {
+                        throw failure instanceof CompletionException wrapped
+                                ? wrapped
+                                : new CompletionException(failure);
+                    }
+                    return found;
+                });
     }
 
     /**

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -58,6 +59,7 @@ class ForeignLogRecoveryTests {
     private final RemoteRuntime runtime = new RemoteRuntime(
             new RemoteKeys("k", Map.of("k", new byte[32])), process.clock(), process::nanoTime, random);
     private final FakeParticipant stock = new FakeParticipant("stock");
+    private final FakeParticipant bonus = new FakeParticipant("bonus");
     private final Initiator orders = new Initiator("orders");
     private final Initiator returns = new Initiator("returns");
     private final ServiceLogClient client = new ServiceLogClient(
@@ -67,7 +69,7 @@ class ForeignLogRecoveryTests {
             EngineSetup.of(
                     new MemoryDecisionLog(new MemoryDecisions(random), "inventory", process.clock()),
                     new ParticipantCalls(
-                            List.of(stock), process.scheduler(), process.scheduler(), Duration.ofMinutes(1)),
+                            List.of(stock, bonus), process.scheduler(), process.scheduler(), Duration.ofMinutes(1)),
                     new EngineRuntime(process.scheduler(), process::nanoTime, process.clock(), random),
                     EngineOptions.of("inventory")),
             new RecoveryOptions(Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofSeconds(3), 100, PAGE),
@@ -84,6 +86,21 @@ class ForeignLogRecoveryTests {
 
         assertThat(stock.status(branch)).isEqualTo(BranchStatus.COMMITTED);
         assertThat(orders.decisions.read(branch.transaction())).isPresent();
+    }
+
+    @Test
+    void participantThatCannotBeListedIsNotWaitedForAgain() {
+        BranchId branch = orders.committed();
+        AtomicInteger listings = new AtomicInteger();
+        bonus.beforeScan(() -> {
+            listings.incrementAndGet();
+            throw new IllegalStateException("No connection is available");
+        });
+
+        passes(1);
+
+        assertThat(stock.status(branch)).isEqualTo(BranchStatus.COMMITTED);
+        assertThat(listings).hasValue(1);
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.RetryPause;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +90,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
                 .filter(watch -> watch.call.branch().equals(branch) || watch.call.isBelow(branch))
                 .filter(watch -> watch.call.transaction().toString().equals(transaction))
                 .toList();
-        var unused = check(ended, PreparedListing::request);
+        check(ended, PreparedListing::request);
         return completionOf(ended, COMMAND_WAIT);
     }
 
@@ -142,18 +141,19 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         }
     }
 
+    /** Does not wait for the listings, so a participant that hangs delays only its own calls. */
     private void poll() {
-        var unused = check(List.copyOf(watches), PreparedListing::poll).whenComplete((done, failure) -> {
+        try {
+            check(watches.stream().filter(watch -> watch.lastCheck.isDone()).toList(), PreparedListing::poll);
+        } finally {
             polling.set(false);
             schedulePoll();
-        });
+        }
     }
 
     /** The listings begin after these calls were prepared, so a branch that they lack has ended. */
-    private CompletableFuture<Void> check(
-            List<Watch> calls, Function<PreparedListing, CompletableFuture<Predicate<BranchId>>> list) {
+    private void check(List<Watch> calls, Function<PreparedListing, CompletableFuture<Predicate<BranchId>>> list) {
         Map<PreparedListing, CompletableFuture<Predicate<BranchId>>> results = new HashMap<>();
-        List<CompletableFuture<?>> checks = new ArrayList<>();
         for (Watch watch : calls) {
             if (watch.claimed.get() || watch.backoff.isPausing()) {
                 continue;
@@ -164,13 +164,12 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
                         results.computeIfAbsent(listingOf(watch.participants, branch.participant()), list),
                         (others, prepared) -> others && !prepared.test(branch));
             }
-            checks.add(ended.thenAccept(all -> {
+            watch.lastCheck = ended.thenAccept(all -> {
                 if (all) {
                     dispatch(watch);
                 }
-            }));
+            });
         }
-        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new));
     }
 
     private PreparedListing listingOf(BranchCalls calls, String name) {
@@ -234,6 +233,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         final AtomicBoolean claimed = new AtomicBoolean();
         final CompletableFuture<Boolean> completed = new CompletableFuture<>();
         final Backoff backoff;
+        volatile Future<?> lastCheck = CompletableFuture.allOf();
 
         Watch(BranchId call, List<BranchId> branches, BranchCalls participants, Runnable completion, Backoff backoff) {
             this.backoff = backoff;

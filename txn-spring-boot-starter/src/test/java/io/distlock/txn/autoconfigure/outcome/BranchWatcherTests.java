@@ -63,6 +63,17 @@ class BranchWatcherTests {
     }
 
     @Test
+    void hangingListingDelaysOnlyTheCallsOfItsParticipant() {
+        watch(0, participant(() -> noted(new CompletableFuture<>())), () -> completed.add(0));
+        await().atMost(TestTimeout.LIMIT).until(() -> listings.size() == 1);
+
+        watch(1, participant(() -> CompletableFuture.completedFuture(List.of())), () -> completed.add(1));
+
+        await().atMost(TestTimeout.LIMIT).until(() -> completed.contains(1));
+        assertThat(completed).containsExactly(1);
+    }
+
+    @Test
     void failedListingIsRetriedAfterAPauseAndLogged(CapturedOutput output) {
         logger.setLevel(Level.WARN);
         watch(0, participant(() -> noted(CompletableFuture.failedFuture(new IllegalStateException("down")))), () -> {});

@@ -1,0 +1,85 @@
+package io.distlock.txn.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionId;
+import io.distlock.txn.engine.FakeParticipant;
+import io.distlock.txn.engine.ParticipantCalls;
+import io.distlock.txn.remote.BranchCommand.Kind;
+import io.distlock.txn.spi.BranchStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each command that waits for a store also occupies a thread of its sender, which needs those threads for the next command. */
+class SlowStoreCommandTests {
+
+    private static final int COMMANDS = 12;
+    private static final int WAITING_MAX = 4;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final CompletableFuture<Boolean> connection = new CompletableFuture<>();
+    private final FakeParticipant stock = new FakeParticipant("stock");
+    private final FakeParticipant bonus = new FakeParticipant("bonus");
+    private final ParticipantCalls calls =
+            new ParticipantCalls(List.of(stock, bonus), threads, timer, TestTimeout.NEVER);
+    private final BranchOrders orders =
+            new BranchOrders(calls, new IncomingCalls(RemoteOptions.of("inventory")), () -> 0);
+    private final String delivery =
+            BranchNumber.withStores("1.7", Stores.of(calls).fingerprint());
+
+    @AfterEach
+    void close() {
+        connection.complete(true);
+        threads.shutdownNow();
+        timer.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, COMMITTED, COMMITTED", "ROLLBACK, ROLLED_BACK, ROLLED_BACK"})
+    void commandsEndOtherBranchesAndRespondWithoutAcknowledging(Kind kind, BranchStatus status, BranchOutcome outcome) {
+        bonus.beforeScan(connection::join);
+        IntStream.rangeClosed(0, COMMANDS).forEach(i -> stock.prepareFor(branch(i)));
+
+        List<CompletableFuture<BranchOutcome>> responses =
+                IntStream.range(0, COMMANDS).mapToObj(i -> send(kind, i)).toList();
+
+        await().atMost(TestTimeout.LIMIT)
+                .until(() ->
+                        responses.stream().filter(CompletableFuture::isDone).count() == COMMANDS - WAITING_MAX);
+        assertThat(responses)
+                .filteredOn(CompletableFuture::isDone)
+                .allMatch(response -> response.join() == BranchOutcome.UNFINISHED);
+        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
+            for (int i = 0; i <= COMMANDS; i++) { // retried, because a busy machine makes every store slow
+                assertThat(Services.await(send(kind, i))).isEqualTo(BranchOutcome.UNFINISHED);
+            }
+            assertThat(stock.branches.values()).containsOnly(status);
+        });
+
+        connection.complete(true);
+        await().atMost(TestTimeout.LIMIT).until(() -> Services.await(send(kind, COMMANDS)) == outcome);
+    }
+
+    private CompletableFuture<BranchOutcome> send(Kind kind, int number) {
+        return orders.carryOut(new BranchCommand(
+                        kind, branch(number).transaction(), delivery, "inventory", Instant.EPOCH, "0".repeat(32)))
+                .toCompletableFuture();
+    }
+
+    private BranchId branch(int number) {
+        return new BranchId(
+                new TransactionId("00000000000000c0", "00000000000000c1", number + 1L), delivery + ".1", "stock");
+    }
+}
