@@ -9,6 +9,6 @@ public interface TargetInstances {
 
     TargetInstances NONE = service -> List.of();
 
-    /** Returns scheme, host and port of each known instance. May block, but does not fail when the registry does. */
+    /** Returns scheme, host and port of each known instance. Blocks only briefly after startup, and does not fail when the registry does. */
     List<URI> of(String service);
 }

@@ -4,7 +4,6 @@ import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.HttpBranchSettings;
 import io.distlock.txn.autoconfigure.http.TargetAddresses;
-import io.distlock.txn.autoconfigure.http.TargetInstances;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -25,14 +24,14 @@ import org.springframework.context.annotation.Bean;
 public final class HttpBranchDiscoveryAutoConfiguration {
 
     @Bean
-    TargetInstances httpBranchRegisteredInstances(ObjectProvider<DiscoveryClient> clients) {
-        return new RegisteredInstances(() -> clients.orderedStream().toList(), System::nanoTime);
+    RegisteredInstances httpBranchRegisteredInstances(
+            ObjectProvider<DiscoveryClient> clients, HttpBranchSettings settings) {
+        return new RegisteredInstances(() -> clients.orderedStream().toList(), settings.addresses(), System::nanoTime);
     }
 
     @Bean
     @ConditionalOnMissingBean(TargetAddresses.class)
-    DiscoveredAddresses httpBranchDiscoveredAddresses(
-            ObjectProvider<DiscoveryClient> clients, HttpBranchSettings settings) {
-        return new DiscoveredAddresses(() -> clients.orderedStream().toList(), settings.addresses(), System::nanoTime);
+    DiscoveredAddresses httpBranchDiscoveredAddresses(RegisteredInstances registry) {
+        return new DiscoveredAddresses(registry);
     }
 }

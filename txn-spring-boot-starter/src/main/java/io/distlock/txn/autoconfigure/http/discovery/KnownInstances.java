@@ -67,6 +67,17 @@ final class KnownInstances {
                 : Optional.of(instances.get(Math.floorMod(turn++, instances.size())));
     }
 
+    /**
+     * Returns all known instances. Waits only for the first lookup, because a call to an instance that is not known yet would leave its
+     * transaction.
+     */
+    synchronized List<ServiceInstance> all() {
+        if (last == Lookup.NONE) {
+            demandLookup();
+        }
+        return instances;
+    }
+
     /** Updates the list because an instance accepted no connection, and drops that instance if the registry lists none. */
     synchronized void unreachable(Predicate<ServiceInstance> instance) {
         demandLookup();

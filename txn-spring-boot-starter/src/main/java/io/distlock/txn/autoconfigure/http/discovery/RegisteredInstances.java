@@ -5,62 +5,106 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Caches the instances of services, because requests to third parties are compared with them. One caller at a time refreshes an expired
- * list, and the last list stays in use while the registry fails. Thread-safe.
+ * The cache of the service registry, for requests and commands. It reads the instances of the targets in the background from startup on, so
+ * they are known when the registry fails or hangs. Thread-safe.
  */
-final class RegisteredInstances implements TargetInstances {
+final class RegisteredInstances implements TargetInstances, SmartLifecycle, AutoCloseable {
 
-    static final Duration MAX_AGE = Duration.ofSeconds(30);
-
-    private static final Log logger = LogFactory.getLog(RegisteredInstances.class);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
     private final Supplier<List<DiscoveryClient>> clients;
+    private final List<URI> configured;
     private final LongSupplier nanoTime;
-    private final Map<String, Listing> listings = new ConcurrentHashMap<>();
+    private final Map<String, KnownInstances> services = new ConcurrentHashMap<>();
+    private final CustomizableThreadFactory threads = new CustomizableThreadFactory("distlock-txn-discovery-");
+    private final ExecutorService lookups = Executors.newCachedThreadPool(threads); // at most one for each service
+    private volatile @Nullable ScheduledExecutorService timer;
 
-    RegisteredInstances(Supplier<List<DiscoveryClient>> clients, LongSupplier nanoTime) {
+    /** @param configured the base addresses of all targets */
+    RegisteredInstances(Supplier<List<DiscoveryClient>> clients, List<URI> configured, LongSupplier nanoTime) {
         this.clients = clients;
+        this.configured = configured;
         this.nanoTime = nanoTime;
+        threads.setDaemon(true);
     }
 
     @Override
     public List<URI> of(String service) {
-        long now = nanoTime.getAsLong();
-        Listing last = listings.get(service);
-        if (last != null
-                && (now - last.readNanos() < MAX_AGE.toNanos()
-                        || !listings.replace(service, last, new Listing(last.addresses(), now)))) {
-            return last.addresses();
-        }
-        List<URI> addresses = read(service, last == null ? List.of() : last.addresses());
-        listings.put(service, new Listing(addresses, nanoTime.getAsLong()));
-        return addresses;
+        return known(service).all().stream().flatMap(RegisteredInstances::uri).toList();
     }
 
-    private List<URI> read(String service, List<URI> last) {
+    /** Empty for an address with a port, which identifies one server. Otherwise, the host is the service name. */
+    Optional<KnownInstances> instancesOf(URI base) {
+        return base.getPort() >= 0 ? Optional.empty() : Optional.of(known(base.getHost()));
+    }
+
+    @Override
+    public void start() {
+        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
+        timer = started;
+        var unused = started.scheduleWithFixedDelay(
+                () -> configured.forEach(base -> instancesOf(base).ifPresent(KnownInstances::refresh)),
+                0,
+                REFRESH_INTERVAL.toSeconds(),
+                TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void stop() {
+        ScheduledExecutorService started = timer;
+        timer = null;
+        if (started != null) {
+            started.shutdownNow();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return timer != null;
+    }
+
+    @Override
+    public void close() {
+        stop();
+        lookups.shutdownNow();
+    }
+
+    private KnownInstances known(String service) {
+        return services.computeIfAbsent(
+                service, name -> new KnownInstances(name, () -> lookUp(name), lookups, nanoTime));
+    }
+
+    /** Returns the instances of the first client that has any. */
+    private List<ServiceInstance> lookUp(String service) {
+        return clients.get().stream()
+                .map(client -> client.getInstances(service))
+                .filter(instances -> !instances.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /** No request can go to a malformed address, and it must not fail requests to others. */
+    private static Stream<URI> uri(ServiceInstance instance) {
         try {
-            return clients.get().stream()
-                    .map(client -> client.getInstances(service))
-                    .filter(instances -> !instances.isEmpty())
-                    .findFirst()
-                    .orElse(List.of())
-                    .stream()
-                    .map(ServiceInstance::getUri)
-                    .toList();
-        } catch (RuntimeException e) {
-            logger.debug("Cannot list the instances of service '%s'".formatted(service), e);
-            return last;
+            return Stream.ofNullable(instance.getUri());
+        } catch (IllegalArgumentException malformed) {
+            return Stream.empty();
         }
     }
-
-    private record Listing(List<URI> addresses, long readNanos) {}
 }

@@ -59,6 +59,27 @@ class KnownInstancesTests {
     }
 
     @Test
+    void requestsCauseOnlyTheFirstLookup() {
+        assertThat(known.all()).containsExactly(FIRST);
+        hanging = true;
+        pass(Duration.ofMinutes(1));
+
+        known.refresh();
+
+        assertThat(known.all()).containsExactly(FIRST);
+        assertThat(lookups).isEqualTo(2);
+    }
+
+    @Test
+    void requestsStopWaitingForAFirstLookupThatHangs() {
+        hanging = true;
+        known.refresh();
+        pass(Duration.ofSeconds(10));
+
+        assertThat(known.all()).isEmpty();
+    }
+
+    @Test
     void unlistedInstancesStayUntilTheyAreUnreachable() {
         registry = () -> List.of(FIRST, SECOND);
         known.refresh();

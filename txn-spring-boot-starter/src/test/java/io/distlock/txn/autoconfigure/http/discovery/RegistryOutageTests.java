@@ -10,6 +10,7 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.http.FixedDiscovery;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetAddresses;
+import io.distlock.txn.autoconfigure.http.TargetInstances;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,6 +58,24 @@ class RegistryOutageTests {
             }
 
             assertThat(lookups).hasValueLessThan(1000);
+        });
+    }
+
+    @Test
+    void requestsAndCommandsShareTheLastKnownInstances() {
+        runner.run(context -> {
+            context.getBean(TargetAddresses.class).of("stock", STOCK);
+
+            assertThat(context.getBean(TargetInstances.class).of("stock")).containsExactly(INSTANCE);
+        });
+    }
+
+    @Test
+    void instancesAreReadInTheBackgroundWithAddressesOfTheApplication() {
+        runner.withBean(TargetAddresses.class, () -> (target, base) -> base).run(context -> {
+            await().atMost(TestTimeout.LIMIT).until(() -> lookups.get() > 0);
+
+            assertThat(context.getBean(TargetInstances.class).of("stock")).containsExactly(INSTANCE);
         });
     }
 
