@@ -13,9 +13,10 @@ import feign.RequestLine;
 import feign.Response;
 import io.distlock.devservers.Certificates;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
-import io.distlock.txn.autoconfigure.http.feign.HttpBranchFeignAutoConfiguration;
+import io.distlock.txn.autoconfigure.http.feign.FeignCapabilities;
 import java.net.ProxySelector;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.JdkClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
@@ -42,7 +42,6 @@ import org.springframework.boot.ssl.jks.JksSslStoreBundle;
 import org.springframework.boot.ssl.jks.JksSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.webclient.autoconfigure.WebClientSsl;
-import org.springframework.cloud.openfeign.FeignBuilderCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
@@ -271,16 +270,11 @@ class ClientSettingsTests {
                             .build();
                 });
 
-        calling(stock)
-                .withConfiguration(AutoConfigurations.of(HttpBranchFeignAutoConfiguration.class))
-                .withPropertyValues(property)
-                .run(context -> {
-                    context.getBean(FeignBuilderCustomizer.class).customize(builder);
-                    inTransaction(
-                            context,
-                            ORDER.withTimeout(TestTimeout.NEVER),
-                            builder.target(Stock.class, stock.url())::take);
-                });
+        calling(stock).withPropertyValues(property).run(context -> {
+            builder.addCapability(FeignCapabilities.of(context.getBean(BranchCaller.class)));
+            inTransaction(
+                    context, ORDER.withTimeout(TestTimeout.NEVER), builder.target(Stock.class, stock.url())::take);
+        });
 
         assertThat(used).extracting(Request.Options::readTimeoutMillis).containsExactly(seconds * 1000);
     }
