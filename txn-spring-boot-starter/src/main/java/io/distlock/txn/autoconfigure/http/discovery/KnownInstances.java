@@ -30,6 +30,11 @@ final class KnownInstances {
     /** There is no alternative to the first lookup, which may also have to connect. */
     private static final Duration FIRST_LOOKUP_WAIT = Duration.ofSeconds(10);
 
+    private static final Duration HANGING_AFTER = Duration.ofSeconds(30);
+
+    /** Each lookup that hangs keeps a thread. */
+    private static final int LOOKUPS_MAX = 10;
+
     private enum Lookup {
         NONE,
         LISTED,
@@ -44,7 +49,7 @@ final class KnownInstances {
 
     private List<ServiceInstance> instances = List.of();
     private Lookup last = Lookup.NONE;
-    private boolean lookingUp;
+    private int lookups;
     private long waitUntilNanos;
     private long nextDemandNanos;
     private int turn;
@@ -86,17 +91,20 @@ final class KnownInstances {
         }
     }
 
-    /** Starts a lookup unless one is in progress. */
+    /** Starts a lookup unless one is in progress. A lookup that hangs is reported and replaced. */
     synchronized void refresh() {
-        if (lookingUp) {
-            return;
+        if (lookups > 0) {
+            if (lookups == LOOKUPS_MAX || nanoTime.getAsLong() - waitUntilNanos < HANGING_AFTER.toNanos()) {
+                return;
+            }
+            failed(new IllegalStateException("No response within " + HANGING_AFTER.toSeconds() + " s"));
         }
-        lookingUp = true;
+        lookups++;
         waitUntilNanos = nanoTime.getAsLong() + (last == Lookup.NONE ? FIRST_LOOKUP_WAIT : DEMAND_INTERVAL).toNanos();
         try {
             executor.execute(this::lookUp);
         } catch (RejectedExecutionException closed) {
-            lookingUp = false;
+            lookups--;
         }
     }
 
@@ -107,7 +115,7 @@ final class KnownInstances {
             refresh();
         }
         try {
-            while (lookingUp && waitUntilNanos - nanoTime.getAsLong() > 0) {
+            while (lookups > 0 && waitUntilNanos - nanoTime.getAsLong() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, waitUntilNanos - nanoTime.getAsLong());
             }
         } catch (InterruptedException e) {
@@ -144,7 +152,8 @@ final class KnownInstances {
     }
 
     private synchronized void finished() {
-        lookingUp = false;
+        lookups--;
+        waitUntilNanos = nanoTime.getAsLong();
         notifyAll();
     }
 }

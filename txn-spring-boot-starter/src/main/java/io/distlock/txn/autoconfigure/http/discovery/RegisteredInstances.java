@@ -33,7 +33,7 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
     private final LongSupplier nanoTime;
     private final Map<String, KnownInstances> services = new ConcurrentHashMap<>();
     private final CustomizableThreadFactory threads = new CustomizableThreadFactory("distlock-txn-discovery-");
-    private final ExecutorService lookups = Executors.newCachedThreadPool(threads); // at most one for each service
+    private final ExecutorService lookups = Executors.newCachedThreadPool(threads); // bounded for each service
     private volatile @Nullable ScheduledExecutorService timer;
 
     /** @param configured the base addresses of all targets */

@@ -44,6 +44,20 @@ class KnownInstancesTests {
     }
 
     @Test
+    void lookupThatHangsIsReplaced() {
+        known.refresh();
+        hanging = true;
+        known.refresh();
+        hanging = false;
+        registry = () -> List.of(SECOND);
+
+        pass(Duration.ofMinutes(1));
+        known.refresh();
+
+        assertThat(known.next()).contains(SECOND);
+    }
+
+    @Test
     void hangingRegistryHasOneLookupAndDelaysNoCommand() {
         known.refresh();
         hanging = true;
