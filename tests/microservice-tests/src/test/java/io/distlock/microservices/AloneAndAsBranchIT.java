@@ -431,7 +431,7 @@ class AloneAndAsBranchIT {
                 }))
                 .isInstanceOf(HttpServerErrorException.class);
 
-        assertThat(output).containsPattern(message).containsPattern("/1\\.\\d+\\.1/stock:dataSource");
+        assertThat(output).containsPattern(message).containsPattern("/1\\.\\d+\\.0\\.\\d+\\.1/stock:dataSource");
         assertThat(free(sku)).isEqualTo(100);
     }
 

@@ -415,7 +415,8 @@ public final class ParticipantCalls implements BranchCalls {
         };
     }
 
-    private <T extends @Nullable Object> CompletionStage<T> call(ExecutorService threads, String what, Callable<T> call) {
+    private <T extends @Nullable Object> CompletionStage<T> call(
+            ExecutorService threads, String what, Callable<T> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (inCall.get() != null) {
             // a participant that runs a transaction of its own: were all threads in such, none were left for what they

@@ -9,6 +9,7 @@ public record VotedBranch(BranchId branch, Vote vote) {
 
     /** Returns how many branches the response to a call adds to the decision, besides the one that the call has reserved. */
     static int addedBy(List<VotedBranch> votes) {
-        return (int) Math.max(votes.stream().filter(voted -> voted.vote() == Vote.PREPARED).count() - 1, 0);
+        return (int) Math.max(
+                votes.stream().filter(voted -> voted.vote() == Vote.PREPARED).count() - 1, 0);
     }
 }

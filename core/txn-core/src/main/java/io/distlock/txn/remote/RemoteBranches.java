@@ -122,7 +122,9 @@ public final class RemoteBranches {
         Stores stores = Stores.of(calls);
         SubordinateTransaction work = new SubordinateTransaction(
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(options.service())),
-                stores.areSeveral() && context.hasRoomForStores() ? BranchNumber.withStores(delivery, stores.fingerprint()) : delivery,
+                stores.areSeveral() && context.hasRoomForStores()
+                        ? BranchNumber.withStores(delivery, stores.fingerprint())
+                        : delivery,
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());

@@ -135,7 +135,8 @@ class CommitEvidenceTests {
 
         assertThat(call("7", nonce).hasRoomForStores()).isTrue();
         assertThat(call("9", nonce).hasRoomForStores()).isFalse();
-        assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores()).isTrue();
+        assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores())
+                .isTrue();
     }
 
     private static CallContext call(String branch, String nonce) {

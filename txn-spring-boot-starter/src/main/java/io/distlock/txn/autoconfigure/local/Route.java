@@ -84,7 +84,7 @@ final class Route {
             try (Connection connection = other.getConnection()) {
                 return DatabaseLocation.of(connection).equals(location)
                         && Objects.equals(connection.getMetaData().getUserName(), user)
- && Objects.equals(connection.getMetaData().getURL(), url);
+                        && Objects.equals(connection.getMetaData().getURL(), url);
             }
         } catch (SQLException e) {
             throw new CannotCreateTransactionException(
