@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -42,8 +44,11 @@ public final class CommandEndpoint extends NioEndpoint {
     private volatile List<ByteBuffer> commandPrefixes = List.of();
     private volatile @Nullable Threads threads;
 
-    /** Both pools start their threads on demand. The queue of the classifiers holds at most one task per connection. */
-    private record Threads(ThreadPoolExecutor classifiers, ThreadPoolExecutor commands) {}
+    /**
+     * All pools start their threads on demand. The classifiers have a task for each pending event, and the lock waiters have a thread for
+     * each pending event of a connection that another thread is processing.
+     */
+    private record Threads(ThreadPoolExecutor classifiers, ExecutorService lockWaiters, ThreadPoolExecutor commands) {}
 
     CommandEndpoint() {}
 
@@ -67,6 +72,7 @@ public final class CommandEndpoint extends NioEndpoint {
             classifiers.allowCoreThreadTimeOut(true);
             threads = new Threads(
                     classifiers,
+                    Executors.newCachedThreadPool(named("distlock-txn-classifier-waiting-")),
                     new ThreadPoolExecutor(
                             0,
                             COMMAND_THREADS_MAX,
@@ -84,6 +90,7 @@ public final class CommandEndpoint extends NioEndpoint {
         threads = null;
         if (started != null) {
             started.classifiers().shutdown();
+            started.lockWaiters().shutdown();
             started.commands().shutdown();
         }
         super.stopInternal();
@@ -92,12 +99,12 @@ public final class CommandEndpoint extends NioEndpoint {
     @Override
     public boolean processSocket(SocketWrapperBase<NioChannel> socket, SocketEvent event, boolean dispatch) {
         Threads started = threads;
-        if (started == null || !dispatch || !isSaturated() || !startsRequest(socket, event)) {
+        if (started == null || !dispatch || !isSaturated() || !mayStartRequest(socket, event)) {
             return super.processSocket(socket, event, dispatch);
         }
         unclassified.incrementAndGet();
         try {
-            started.classifiers().execute(() -> classify(socket, event, started));
+            started.classifiers().execute(() -> classifyWithoutWaiting(socket, event, started));
             return true;
         } catch (RejectedExecutionException stopping) {
             unclassified.decrementAndGet();
@@ -118,8 +125,11 @@ public final class CommandEndpoint extends NioEndpoint {
                         && pool.getSubmittedCount() >= pool.getMaximumPoolSize());
     }
 
-    /** A connection has a processor in the middle of a request, and after an upgrade to HTTP/2 or WebSocket. */
-    private static boolean startsRequest(@Nullable SocketWrapperBase<NioChannel> socket, SocketEvent event) {
+    /**
+     * A connection has a processor in the middle of a request, and after an upgrade to HTTP/2 or WebSocket. A thread takes the processor
+     * while it holds the connection's lock, so its absence is conclusive only under that lock.
+     */
+    private static boolean mayStartRequest(@Nullable SocketWrapperBase<NioChannel> socket, SocketEvent event) {
         return socket != null
                 && socket.getCurrentProcessor() == null
                 && (event == SocketEvent.OPEN_READ
@@ -127,10 +137,29 @@ public final class CommandEndpoint extends NioEndpoint {
                                 && !socket.getSocket().isHandshakeComplete()));
     }
 
+    /** A request can hold the lock of its connection for long, and the few classifiers must remain free for commands. */
+    private void classifyWithoutWaiting(SocketWrapperBase<NioChannel> socket, SocketEvent event, Threads started) {
+        if (socket.getLock().tryLock()) {
+            try {
+                classify(socket, event, started);
+            } finally {
+                socket.getLock().unlock();
+            }
+            return;
+        }
+        try {
+            started.lockWaiters().execute(() -> classify(socket, event, started));
+        } catch (RejectedExecutionException stopping) {
+            classify(socket, event, started);
+        }
+    }
+
     private void classify(SocketWrapperBase<NioChannel> socket, SocketEvent event, Threads started) {
         socket.getLock().lock();
         try {
-            if (!socket.isClosed() && hasRequest(socket, event)) {
+            if (socket.getCurrentProcessor() != null) {
+                process(socket, event, true); // continues a request, as the completion of an asynchronous one does
+            } else if (!socket.isClosed() && hasRequest(socket, event)) {
                 if (!isCommand(socket) || !startCommand(socket, started)) {
                     process(socket, SocketEvent.OPEN_READ, true);
                 }
