@@ -24,11 +24,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration;
@@ -109,6 +113,23 @@ class GrpcCommandsIT {
     }
 
     @Test
+    void rejectedCommandsPassTheInterceptorsThatAddCredentials() {
+        Gate gate = new Gate(new ConcurrentLinkedQueue<>(List.of(Status.UNAUTHENTICATED)));
+        stock().withBean(Gate.class, () -> gate)
+                .run(stock -> order(stock).run(order -> {
+                    assertCommandArrives(order);
+                    assertCommandArrives(order);
+                    assertThat(intercepted).filteredOn("global client"::equals).hasSize(2);
+
+                    intercepted.clear();
+                    gate.rejections().add(Status.PERMISSION_DENIED);
+                    assertCommandArrives(order);
+                    assertCommandArrives(order);
+                    assertThat(intercepted).filteredOn("global client"::equals).hasSize(1);
+                }));
+    }
+
+    @Test
     void commandsDoNotWaitForTheExecutorOfTheApplication() {
         stock().withBean(GrpcServerExecutorProvider.class, () -> () -> executor)
                 .run(stock -> order(stock).run(order -> {
@@ -159,6 +180,33 @@ class GrpcCommandsIT {
                         "spring.grpc.client.channel.stock.ssl.bundle=stock",
                         "spring.grpc.client.channel.stock.target=static://127.0.0.1:"
                                 + stock.getBean(GrpcServerLifecycle.class).getPort());
+    }
+
+    /** Rejects calls before the server looks for commands, as a proxy does. */
+    record Gate(Queue<Status> rejections) implements BeanPostProcessor, ServerInterceptor {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            return name.equals("grpcBranchCommandCustomizer") ? before((ServerBuilderCustomizer<?>) bean) : bean;
+        }
+
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            Status rejection = rejections.poll();
+            if (rejection == null) {
+                return next.startCall(call, headers);
+            }
+            call.close(rejection, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+
+        private <T extends ServerBuilder<T>> ServerBuilderCustomizer<T> before(ServerBuilderCustomizer<T> commands) {
+            return builder -> {
+                commands.customize(builder);
+                builder.intercept(this);
+            };
+        }
     }
 
     /** Creates interceptors that record their names. */

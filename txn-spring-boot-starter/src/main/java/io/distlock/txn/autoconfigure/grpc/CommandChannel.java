@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure.grpc;
 
 import io.grpc.BinaryLog;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ServerMethodDefinition;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +24,12 @@ final class CommandChannel extends BinaryLog {
     private CommandChannel() {}
 
     /** The factory closes the channel. One that ignores the options gets its channel used as it is. */
-    static Channel create(GrpcChannelFactory factory, String name) {
+    static Views create(GrpcChannelFactory factory, String name) {
         CommandChannel capture = new CommandChannel();
         Channel channel = factory.createChannel(
                 name,
                 ChannelBuilderOptions.defaults().withCustomizer((target, builder) -> builder.setBinaryLog(capture)));
-        return Objects.requireNonNullElse(capture.withoutInterceptors, channel);
+        return new Views(Objects.requireNonNullElse(capture.withoutInterceptors, channel), channel);
     }
 
     @Override
@@ -43,4 +45,14 @@ final class CommandChannel extends BinaryLog {
 
     @Override
     public void close() {}
+
+    /** The same connections, without and with the application's interceptors. */
+    record Views(Channel direct, Channel intercepted) {
+
+        Views with(ClientInterceptor interceptor) {
+            return new Views(
+                    ClientInterceptors.intercept(direct, interceptor),
+                    ClientInterceptors.intercept(intercepted, interceptor));
+        }
+    }
 }

@@ -6,7 +6,6 @@ import io.distlock.txn.autoconfigure.http.PlainTextWarning;
 import io.distlock.txn.transport.CommandSender;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.BindableService;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
@@ -52,8 +51,7 @@ public final class GrpcBranchAutoConfiguration {
                 .keySet();
         return new GrpcCommandSender(
                 names,
-                name -> ClientInterceptors.intercept(
-                        CommandChannel.create(channels.getObject(), name), new PlainTextDetector(name, warning)));
+                name -> CommandChannel.create(channels.getObject(), name).with(new PlainTextDetector(name, warning)));
     }
 
     /** Only beside the application's own services: a service bean makes Spring Boot start a gRPC server. */
