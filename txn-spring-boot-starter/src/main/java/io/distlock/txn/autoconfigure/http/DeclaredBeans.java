@@ -3,12 +3,16 @@ package io.distlock.txn.autoconfigure.http;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 
 /** Reads how beans are declared, so that a post-processor never replaces a bean with an object of another type. */
 public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
+
+    private static final Log logger = LogFactory.getLog(DeclaredBeans.class);
 
     /** Whether the bean is declared as the interface, without narrowing its type parameters. */
     public boolean isDeclaredAs(String name, Class<?> api) {
@@ -40,10 +44,38 @@ public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
                 && definition.isDefaultCandidate();
     }
 
-    /** Whether Spring Boot has auto-configured the bean, and no customizer can have changed it. */
+    /** Whether Spring Boot has auto-configured the bean, and only its own customizers can have changed it. */
     public boolean isBootDefault(String name, Class<?> customizer) {
-        return String.valueOf(definition(name).getFactoryBeanName()).startsWith("org.springframework.boot.")
-                && beans.getBeanNamesForType(customizer, true, false).length == 0;
+        return isFromBoot(name)
+                && Stream.of(beans.getBeanNamesForType(customizer, true, false)).allMatch(this::isFromBoot);
+    }
+
+    /**
+     * Warns about a builder bean whose clients may follow a redirect with the signed context of a call.
+     *
+     * @param primary name of the bean that is decorated in place of one with a specific type
+     * @param obeysSettings whether the builder is known to disable redirects when its settings say so
+     */
+    public void checkRedirects(String name, Class<?> api, String primary, boolean obeysSettings) {
+        if (name.equals(primary)) {
+            return; // the bean behind it is reported
+        }
+        String problem = ("Calls in distributed transactions through clients from bean '%s' may follow redirects, which"
+                        + " forwards their signed context to another address.")
+                .formatted(name);
+        if (!isDeclaredAs(name, api) && !beans.containsBeanDefinition(primary)) {
+            logger.warn("%s They also ignore the settings of their target. Declare the bean's type as %s<?>."
+                    .formatted(problem, api.getSimpleName()));
+        } else if (!obeysSettings) {
+            logger.warn(("%s Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and"
+                            + " that no customizer enables redirects.")
+                    .formatted(problem, api.getSimpleName()));
+        }
+    }
+
+    private boolean isFromBoot(String name) {
+        return beans.containsBeanDefinition(name)
+                && String.valueOf(definition(name).getFactoryBeanName()).startsWith("org.springframework.boot.");
     }
 
     private RootBeanDefinition definition(String name) {

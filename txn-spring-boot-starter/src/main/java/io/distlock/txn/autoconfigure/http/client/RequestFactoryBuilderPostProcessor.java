@@ -10,6 +10,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.HttpClientSettings;
 import org.springframework.boot.http.client.JdkClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.SimpleClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.ClientHttpRequestFactoryBuilderCustomizer;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
@@ -19,8 +20,17 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof ClientHttpRequestFactoryBuilder<?> builder)
-                || !beans.isDeclaredAs(name, ClientHttpRequestFactoryBuilder.class)) {
+        if (!(bean instanceof ClientHttpRequestFactoryBuilder<?> builder)) {
+            return bean;
+        }
+        beans.checkRedirects(
+                name,
+                ClientHttpRequestFactoryBuilder.class,
+                "httpBranchRequestFactoryBuilder",
+                builder instanceof JdkClientHttpRequestFactoryBuilder
+                        || builder instanceof SimpleClientHttpRequestFactoryBuilder
+                        || beans.isBootDefault(name, ClientHttpRequestFactoryBuilderCustomizer.class));
+        if (!beans.isDeclaredAs(name, ClientHttpRequestFactoryBuilder.class)) {
             return bean;
         }
         Function<HttpClientSettings, CallSender> senders = senders(builder, name);

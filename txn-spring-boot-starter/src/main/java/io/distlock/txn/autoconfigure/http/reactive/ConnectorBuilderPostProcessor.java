@@ -24,8 +24,16 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof ClientHttpConnectorBuilder<?> builder)
-                || !beans.isDeclaredAs(name, ClientHttpConnectorBuilder.class)) {
+        if (!(bean instanceof ClientHttpConnectorBuilder<?> builder)) {
+            return bean;
+        }
+        beans.checkRedirects(
+                name,
+                ClientHttpConnectorBuilder.class,
+                "httpBranchConnectorBuilder",
+                builder instanceof JdkClientHttpConnectorBuilder
+                        || beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class));
+        if (!beans.isDeclaredAs(name, ClientHttpConnectorBuilder.class)) {
             return bean;
         }
         Function<HttpClientSettings, ClientHttpConnector> connectors = connectors(builder, name);
