@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.RemoteHeaders;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
@@ -10,7 +11,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /**
  * Sends orders to branches in other services. No circuit breaker is in the way: an order that is held back leaves a branch in doubt.
@@ -18,6 +24,10 @@ import java.util.function.Supplier;
  */
 final class HttpOrders implements RemoteCalls {
 
+    private static final Log logger = LogFactory.getLog(HttpOrders.class);
+    private static final int UNAUTHORIZED = 401;
+
+    private final Set<String> behindProxy = ConcurrentHashMap.newKeySet();
     private final HttpTargets targets;
     private final TargetClients clients;
     private final Supplier<TargetAddresses> addresses;
@@ -43,11 +53,53 @@ final class HttpOrders implements RemoteCalls {
         return tracing.trace(to, order, headers -> send(to, order, headers));
     }
 
+    /** Calls use the JVM's proxy, so a branch can be prepared in a service that accepts no direct connection. */
     private Answer send(HttpTarget target, Order order, Map<String, String> headers) throws Exception {
-        TargetAddresses instances = addresses.get();
-        URI base = instances.of(target.name(), target.base());
+        URI base = addresses.get().of(target.name(), target.base());
+        boolean proxyFirst = behindProxy.contains(target.name());
+        Optional<Answer> proxied = proxyFirst ? sendThroughProxy(target, base, order, headers) : Optional.empty();
+        if (proxied.isPresent()) {
+            return proxied.get();
+        }
         try {
-            return send(target, base, order, headers);
+            return sendDirectly(target, base, order, headers);
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            if (proxyFirst) {
+                throw e;
+            }
+            return sendThroughProxy(target, base, order, headers).orElseThrow(() -> e);
+        }
+    }
+
+    /** Empty without a proxy, and if the response may be the proxy's own. */
+    private Optional<Answer> sendThroughProxy(HttpTarget target, URI base, Order order, Map<String, String> headers)
+            throws InterruptedException {
+        Optional<BlockingClient> client = clients.proxied(target, base);
+        try {
+            if (client.isPresent()) {
+                Answer answer = send(client.get(), target, base, order, headers);
+                if (!answer.outcomes().isEmpty()) {
+                    behindProxy.add(target.name());
+                    return Optional.of(answer);
+                }
+                if (answer.status() == UNAUTHORIZED) { // a service does not sign its rejection of a key
+                    behindProxy.remove(target.name());
+                    return Optional.of(answer);
+                }
+                logger.debug("The proxy returned %d for service '%s'".formatted(answer.status(), target.name()));
+            }
+        } catch (IOException e) {
+            logger.debug("Service '%s' did not respond through the proxy".formatted(target.name()), e);
+        }
+        behindProxy.remove(target.name());
+        return Optional.empty();
+    }
+
+    private Answer sendDirectly(HttpTarget target, URI base, Order order, Map<String, String> headers)
+            throws IOException, InterruptedException {
+        TargetAddresses instances = addresses.get();
+        try {
+            return send(clients.blocking(target), target, base, order, headers);
         } catch (ConnectException | HttpConnectTimeoutException e) {
             if (instances instanceof CachedAddresses cached) {
                 cached.unreachable(target.base(), base);
@@ -57,17 +109,17 @@ final class HttpOrders implements RemoteCalls {
             if (other.equals(base)) {
                 throw e;
             }
-            return send(target, other, order, headers);
+            return send(clients.blocking(target), target, other, order, headers);
         }
     }
 
-    private Answer send(HttpTarget target, URI base, Order order, Map<String, String> headers) throws Exception {
+    private Answer send(BlockingClient client, HttpTarget target, URI base, Order order, Map<String, String> headers)
+            throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(base + order.path())).method(order.method(), BodyPublishers.noBody());
         headers.forEach(request::header);
         request.setHeader(RemoteHeaders.COMMAND, order.command());
-        HttpResponse<Void> response =
-                clients.blocking(target).send(request, target.orderTimeout(), BodySubscribers.discarding());
+        HttpResponse<Void> response = client.send(request, target.orderTimeout(), BodySubscribers.discarding());
         if ("http".equalsIgnoreCase(base.getScheme())) {
             plainText.responded(target.name(), base.getHost());
         }

@@ -2,6 +2,9 @@ package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +24,8 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * Holds the connections for phase-two commands and log queries, which follow no redirects and use no proxy, and what the application's
- * clients share to send calls. Thread-safe.
+ * Holds the connections for phase-two commands and log queries, which follow no redirects, and what the application's clients
+ * share to send calls. Thread-safe.
  */
 public final class TargetClients implements AutoCloseable {
 
@@ -30,6 +33,7 @@ public final class TargetClients implements AutoCloseable {
     private final @Nullable String bundleOfClients;
     private final StrictMode warnings = new StrictMode(false);
     private final Map<String, BlockingClient> blockingClients = new ConcurrentHashMap<>();
+    private final Map<String, BlockingClient> proxiedClients = new ConcurrentHashMap<>();
     private final ExecutorService waiters = Executors.newCachedThreadPool(daemons()); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
 
@@ -56,6 +60,16 @@ public final class TargetClients implements AutoCloseable {
     /** Connections to a service, for threads that wait for the response. */
     public BlockingClient blocking(HttpTarget target) {
         return blockingClients.computeIfAbsent(target.name(), name -> new BlockingClient(builder(target)));
+    }
+
+    /** Connections through the JVM's default proxy, if it applies to the address. */
+    Optional<BlockingClient> proxied(HttpTarget target, URI address) {
+        ProxySelector selector = ProxySelector.getDefault();
+        if (selector == null || selector.select(address).stream().noneMatch(proxy -> proxy.type() == Proxy.Type.HTTP)) {
+            return Optional.empty();
+        }
+        return Optional.of(proxiedClients.computeIfAbsent(
+                target.name(), name -> new BlockingClient(builder(target).proxy(selector))));
     }
 
     /** The call that this thread is about to send; null if what it sends belongs to no transaction. */
@@ -91,6 +105,10 @@ public final class TargetClients implements AutoCloseable {
             client.close();
         }
         blockingClients.clear();
+        for (BlockingClient client : proxiedClients.values()) {
+            client.close();
+        }
+        proxiedClients.clear();
     }
 
     private static ThreadFactory daemons() {
