@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import org.springframework.boot.http.client.HttpRedirects;
 public final class CallTransports<T> {
 
     private static final Log logger = LogFactory.getLog(CallTransports.class);
+    private static final int READ_TIMEOUT_FACTOR = 8;
 
     private final Supplier<TargetClients> clients;
     private final HttpClientSettings settings;
@@ -41,11 +43,28 @@ public final class CallTransports<T> {
     }
 
     public T of(HttpTarget target) {
+        return of(target, HttpClientSettings.defaults());
+    }
+
+    /**
+     * Returns a transport for blocking reads, which only a read timeout ends after their call is abandoned. If there is none, it gets the
+     * first of 1, 8, 64 or more minutes that outlasts the call, so that few transports serve all calls.
+     */
+    public T blocking(BranchCall call) {
+        Duration timeout = call.timeout();
+        Duration readTimeout = Duration.ofMinutes(1);
+        while (readTimeout.compareTo(timeout) < 0) {
+            readTimeout = readTimeout.multipliedBy(READ_TIMEOUT_FACTOR);
+        }
+        return of(call.target(), HttpClientSettings.defaults().withReadTimeout(readTimeout));
+    }
+
+    private T of(HttpTarget target, HttpClientSettings defaults) {
         HttpClientSettings overrides = HttpClientSettings.defaults()
                 .withRedirects(HttpRedirects.DONT_FOLLOW)
                 .withTimeouts(target.configuredConnectTimeout(), target.readTimeout())
                 .withSslBundle(clients.get().sslBundle(target).orElse(null));
-        HttpClientSettings fallbacks = HttpClientSettings.defaults().withConnectTimeout(target.connectTimeout());
+        HttpClientSettings fallbacks = defaults.withConnectTimeout(target.connectTimeout());
         return built.computeIfAbsent(overrides.orElse(settings).orElse(fallbacks), this::build);
     }
 
@@ -66,7 +85,7 @@ public final class CallTransports<T> {
                             ("The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These"
                                             + " calls may follow redirects, and ignore the target's ssl-bundle and connect-timeout.")
                                     .formatted(e.getMessage()),
-                            "Use one of Spring Boot's builders, such as jdk(), or disable redirects in your own.");
+                            "Use one of Spring Boot's builders, such as jdk(), or disable redirects and set a read timeout in your own.");
             return original;
         }
     }

@@ -39,7 +39,7 @@ final class BranchRequestFactory implements ClientHttpRequestFactory, Disposable
         // token.
         ClientHttpRequestInterceptor choice = (request, body, execution) ->
                 call.context().equals(request.getHeaders().getFirst(RemoteHeaders.CONTEXT))
-                        ? senders.of(call.target()).send(request, body, call.timeout())
+                        ? senders.blocking(call).send(request, body, call.timeout())
                         : execution.execute(request, body);
         return new InterceptingClientHttpRequestFactory(delegate, List.of(choice)).createRequest(uri, method);
     }

@@ -23,8 +23,8 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * Takes the place of Spring Boot's default {@code JdkClientHttpRequestFactory}, which can start two threads for each request. Settings,
- * headers and compression work in the same way. Thread-safe.
+ * Takes the place of Spring Boot's default request factories, which limit connections or can start two threads for each request. Settings,
+ * headers and compression work as in {@code JdkClientHttpRequestFactory}. Thread-safe.
  */
 final class JdkCallSender implements CallSender {
 

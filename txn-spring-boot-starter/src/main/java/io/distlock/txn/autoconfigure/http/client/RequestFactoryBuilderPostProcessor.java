@@ -43,11 +43,13 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
     }
 
     private Function<HttpClientSettings, CallSender> senders(ClientHttpRequestFactoryBuilder<?> builder, String name) {
+        // The default pools of Apache HttpClient and Jetty are small, and calls that wait for a row would fill them.
+        if (!(builder instanceof SimpleClientHttpRequestFactoryBuilder)
+                && beans.isBootDefault(name, ClientHttpRequestFactoryBuilderCustomizer.class)) {
+            return JdkCallSender::new;
+        }
         if (!(builder instanceof JdkClientHttpRequestFactoryBuilder jdk)) {
             return settings -> sender(builder.build(settings));
-        }
-        if (beans.isBootDefault(name, ClientHttpRequestFactoryBuilderCustomizer.class)) {
-            return JdkCallSender::new;
         }
         return settings ->
                 sender(jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER))

@@ -46,11 +46,12 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
 
     private Function<HttpClientSettings, ClientHttpConnector> connectors(
             ClientHttpConnectorBuilder<?> builder, String name) {
-        if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
-            return builder::build;
-        }
+        // A default pool can be small, and calls that wait for a row would fill it.
         if (beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class)) {
             return this::pooledConnector;
+        }
+        if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
+            return builder::build;
         }
         return jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER))::build;
     }
