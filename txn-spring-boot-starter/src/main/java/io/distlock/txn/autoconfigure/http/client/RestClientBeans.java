@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -7,10 +9,21 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Adds the {@link BranchInterceptor} to client beans that do not come from Spring Boot's builders, such as most load-balanced ones. */
+/**
+ * Adds the {@link BranchInterceptor} to client beans that do not come from Spring Boot's builders, such as most load-balanced ones.
+ * Thread-safe.
+ */
 @SuppressWarnings("removal") // applications still use RestTemplate
-record RestClientBeans(BranchInterceptor interceptor, ConfigurableListableBeanFactory beans)
-        implements BeanPostProcessor, SmartInitializingSingleton {
+final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingleton {
+
+    private final BranchInterceptor interceptor;
+    private final ConfigurableListableBeanFactory beans;
+    private final Set<String> templates = ConcurrentHashMap.newKeySet();
+
+    RestClientBeans(BranchInterceptor interceptor, ConfigurableListableBeanFactory beans) {
+        this.interceptor = interceptor;
+        this.beans = beans;
+    }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -18,6 +31,7 @@ record RestClientBeans(BranchInterceptor interceptor, ConfigurableListableBeanFa
             return bean; // its targets are processed, and its scope may not be active
         }
         if (bean instanceof RestTemplate template) {
+            templates.add(name);
             RestTemplateGuard.attach(template, interceptor.ofBean(name));
         } else if (bean instanceof RestClient.Builder builder) {
             RestClients.attach(builder, interceptor.ofBean(name));
@@ -29,10 +43,10 @@ record RestClientBeans(BranchInterceptor interceptor, ConfigurableListableBeanFa
         return bean;
     }
 
-    /** Other beans may have changed a template since. */
+    /** Other beans may have changed a template since. Singletons that were registered as instances, such as mocks, are left alone. */
     @Override
     public void afterSingletonsInstantiated() {
-        for (String name : beans.getSingletonNames()) {
+        for (String name : templates) {
             if (beans.getSingleton(name) instanceof RestTemplate template && !(template instanceof ScopedObject)) {
                 RestTemplateGuard.attach(template, interceptor.ofBean(name));
             }
