@@ -25,6 +25,7 @@ public record HttpBranchSettings(
 
     private static final String ONLY_KEY = "default";
     private static final String OLD_KEY = "old";
+    private static final String NEW_KEY = "new";
     private static final String BASE64 = "base64:";
     private static final String PREFIX = "distlock.txn.http.";
 
@@ -113,13 +114,13 @@ public record HttpBranchSettings(
     }
 
     /**
-     * The first step of a rotation renames the single secret to {@code old}. Instances of earlier versions find keys by ID only and may
-     * still have the single secret, so this adds its ID as an alias and starts with that. {@link RemoteKeys} switches to the configured ID
-     * for a service that rejects the alias.
+     * The first step of a rotation renames the single secret to {@code old} and adds {@code new}. Instances of earlier versions find keys
+     * by ID only and may still have the single secret, so this adds its ID as an alias and starts with that. {@link RemoteKeys} switches to
+     * the configured ID for a service that rejects the alias.
      */
     private static String sendingId(String signing, Map<String, byte[]> secrets) {
         byte[] old = secrets.get(OLD_KEY);
-        if (old == null || !signing.equals(OLD_KEY) || secrets.containsKey(ONLY_KEY)) {
+        if (old == null || !signing.equals(OLD_KEY) || !secrets.containsKey(NEW_KEY) || secrets.containsKey(ONLY_KEY)) {
             return signing;
         }
         secrets.put(ONLY_KEY, old);

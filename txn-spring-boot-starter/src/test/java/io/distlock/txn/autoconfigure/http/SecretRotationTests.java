@@ -51,7 +51,8 @@ class SecretRotationTests {
         SIGN_WITH_NEW("keys.old=" + FIRST, "keys.new=" + SECOND, "signing-key=new"),
         REMOVE_OLD("keys.new=" + SECOND, "signing-key=new"),
         NEXT_ROTATION("keys.old=" + SECOND, "keys.new=" + THIRD, "signing-key=old"),
-        SINGLE_SECRET_AGAIN("secret=" + SECOND);
+        SINGLE_SECRET_AGAIN("secret=" + SECOND),
+        ONLY_OLD("keys.old=" + FIRST);
 
         private final String settings;
 
@@ -87,6 +88,12 @@ class SecretRotationTests {
     void firstStepSignsRequestsForServicesWithASingleSecret() {
         order(Step.ADD_NEW, command -> new RemoteCalls.Answer(401, List.of()))
                 .run(order -> assertThat(call(order, begin(order)).context()).contains(";k=default;"));
+    }
+
+    @Test
+    void keyNamedOldKeepsItsIdOutsideARotation() {
+        order(Step.ONLY_OLD, command -> new RemoteCalls.Answer(401, List.of()))
+                .run(order -> assertThat(call(order, begin(order)).context()).contains(";k=old;"));
     }
 
     @ParameterizedTest
