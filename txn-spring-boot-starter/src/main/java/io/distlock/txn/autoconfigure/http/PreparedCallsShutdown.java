@@ -51,8 +51,8 @@ final class PreparedCallsShutdown implements SmartLifecycle {
     private CompletableFuture<Void> awaitBranches() {
         running = false;
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        poll(ended.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS));
-        return ended.exceptionally(failure -> {
+        poll(ended);
+        return ended.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
             log.warn(
                     "Stopping while branches of incoming calls may still be prepared. Completing them requires an instance with the"
                             + " same data sources and database role: {}",
