@@ -48,6 +48,11 @@ final class TransactionListeners implements TransactionListener {
     }
 
     @Override
+    public void heuristicFound(Heuristic heuristic) {
+        tell(listener -> listener.heuristicFound(heuristic));
+    }
+
+    @Override
     public void announced(Transaction transaction, Outcome outcome) {
         tell(listener -> listener.announced(transaction, outcome));
     }

@@ -30,6 +30,9 @@ public interface TransactionListener {
 
     default void heuristic(Transaction transaction, Heuristic heuristic) {}
 
+    /** A heuristic outcome was found outside a transaction of this engine: by recovery, by a command or by another service. */
+    default void heuristicFound(Heuristic heuristic) {}
+
     /** The caller has been told, or is about to be. */
     default void announced(Transaction transaction, Outcome outcome) {}
 

@@ -123,6 +123,7 @@ final class BranchNotifier {
                 heuristic.outcome(),
                 heuristic.message(),
                 decision);
+        setup.listener().heuristicFound(heuristic);
         return notes.apply(heuristic, record).handle((done, thrown) -> false).toCompletableFuture();
     }
 

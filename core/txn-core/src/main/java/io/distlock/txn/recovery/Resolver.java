@@ -1,5 +1,6 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
 import io.distlock.txn.spi.Decision;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What an operator can do about a transaction. Everything goes through the register, so nobody can contradict a decision.
@@ -17,6 +20,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Resolver {
 
+    private static final Logger log = LoggerFactory.getLogger(Resolver.class);
     private static final int BRANCHES_MAX = 1000;
 
     private final EngineSetup setup;
@@ -69,6 +73,16 @@ public final class Resolver {
                             : CompletableFuture.<Void>completedFuture(null))
                     .thenApply(done -> found);
         });
+    }
+
+    /** Alerts operators to a heuristic outcome that neither a coordinator nor recovery in this process has seen. Does not block. */
+    public void report(Heuristic heuristic) {
+        log.error(
+                "Branch {} completed heuristically ({}): {}. Reconcile the data of the transaction's services",
+                heuristic.branch(),
+                heuristic.outcome(),
+                heuristic.message());
+        setup.listener().heuristicFound(heuristic);
     }
 
     /** Nobody waits for it: what fails is left to recovery. */

@@ -1,5 +1,6 @@
 package io.distlock.txn.remote;
 
+import io.distlock.txn.HeuristicOutcome;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,21 @@ enum BranchOutcome {
     BranchOutcome(String text, int status) {
         this.text = text;
         this.status = status;
+    }
+
+    /** Returns the heuristic outcome that the initiator records if this is the response to its command. */
+    Optional<HeuristicOutcome> contradicting(BranchCommand.Kind command) {
+        if (command == BranchCommand.Kind.STATUS) {
+            return Optional.empty();
+        }
+        boolean commit = command == BranchCommand.Kind.COMMIT;
+        return switch (this) {
+            case COMMITTED -> commit ? Optional.empty() : Optional.of(HeuristicOutcome.COMMITTED);
+            case ROLLED_BACK -> commit ? Optional.of(HeuristicOutcome.ROLLED_BACK) : Optional.empty();
+            case MIXED -> Optional.of(HeuristicOutcome.MIXED);
+            case HAZARD -> Optional.of(HeuristicOutcome.HAZARD);
+            case PREPARED, UNFINISHED, UNKNOWN -> Optional.empty();
+        };
     }
 
     String write(RemoteKeys keys, String nonce) {

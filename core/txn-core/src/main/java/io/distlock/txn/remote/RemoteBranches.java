@@ -2,6 +2,8 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
+import io.distlock.txn.Heuristic;
+import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * The branches that other services have in this one: accepts calls that belong to a transaction, and orders to commit or roll back.
@@ -72,6 +75,7 @@ public final class RemoteBranches {
     private final ContextVerifier contexts;
     private final IncomingCalls incomingCalls;
     private final BranchOrders orders;
+    private final Consumer<Heuristic> heuristics;
 
     /**
      * Branches in this service.
@@ -81,6 +85,17 @@ public final class RemoteBranches {
      */
     public RemoteBranches(
             RemoteRuntime runtime, RemoteOptions options, BranchCalls calls, CoordinatorLookup coordinators) {
+        this(runtime, options, calls, coordinators, heuristic -> {});
+    }
+
+    /** @param heuristics notified when the response to a command contradicts it */
+    public RemoteBranches(
+            RemoteRuntime runtime,
+            RemoteOptions options,
+            BranchCalls calls,
+            CoordinatorLookup coordinators,
+            Consumer<Heuristic> heuristics) {
+        this.heuristics = heuristics;
         this.runtime = runtime;
         this.options = options;
         this.calls = calls;
@@ -186,8 +201,18 @@ public final class RemoteBranches {
             return CompletableFuture.completedFuture(new ServeResult.Refused(refused.refusal()));
         }
         BranchCommand command = ((BranchCommand.Read.Accepted) read).command();
-        return orders.carryOut(command)
-                .thenApply(outcome -> new ServeResult.Answered(
-                        outcome.status, outcome.write(runtime.keys().respondingTo(commands), command.nonce())));
+        return orders.carryOut(command).thenApply(outcome -> {
+            outcome.contradicting(command.kind()).ifPresent(heuristic -> report(command, heuristic));
+            return new ServeResult.Answered(
+                    outcome.status, outcome.write(runtime.keys().respondingTo(commands), command.nonce()));
+        });
+    }
+
+    private void report(BranchCommand command, HeuristicOutcome outcome) {
+        heuristics.accept(new Heuristic(
+                new BranchId(command.transaction(), command.branch(), RemoteParticipant.nameOf(options.service())),
+                outcome,
+                "The initiator sent " + command.kind(),
+                runtime.wallClock().instant()));
     }
 }

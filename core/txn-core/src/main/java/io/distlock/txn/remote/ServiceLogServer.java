@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -56,9 +57,17 @@ public final class ServiceLogServer {
     private final RemoteOptions options;
     private final DecisionLog log;
     private final String prefix;
+    private final Consumer<Heuristic> heuristics;
     private final AtomicLong failures = new AtomicLong();
 
     public ServiceLogServer(RemoteRuntime runtime, RemoteOptions options, DecisionLog log) {
+        this(runtime, options, log, heuristic -> {});
+    }
+
+    /** @param heuristics notified of the heuristic outcomes that other services report, including those that the log can no longer keep */
+    public ServiceLogServer(
+            RemoteRuntime runtime, RemoteOptions options, DecisionLog log, Consumer<Heuristic> heuristics) {
+        this.heuristics = heuristics;
         this.runtime = runtime;
         this.options = options;
         this.log = log;
@@ -123,7 +132,11 @@ public final class ServiceLogServer {
         }
         DecisionRecord abort = DecisionRecord.abort(transaction, WRITER, now());
         if (request.heuristic().isPresent()) {
-            return log.note(request.heuristic().get(), abort).thenApply(done -> LogAnswer.of(id, Kind.OK));
+            Heuristic heuristic = request.heuristic().get();
+            return log.note(heuristic, abort).thenApply(done -> {
+                heuristics.accept(heuristic);
+                return LogAnswer.of(id, Kind.OK);
+            });
         }
         if (request.writes()) {
             return log.abort(abort)

@@ -50,6 +50,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     private final XaOptions options;
     private final XaSessions sessions;
     private final XaScan scan;
+    private final ForcedOutcomes forced;
     private final HeuristicMemory memory = new HeuristicMemory();
     private final Map<BranchId, XaBranch> live = new ConcurrentHashMap<>();
 
@@ -63,6 +64,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         this.options = options;
         this.sessions = new XaSessions(name, source, options, nanoTime);
         this.scan = new XaScan(name, nanoTime);
+        this.forced = new ForcedOutcomes(name, sessions);
     }
 
     @Override
@@ -87,6 +89,11 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
      */
     public void probe() throws Exception {
         sessions.call(XaScan::list);
+    }
+
+    /** Returns the outcomes that operators have forced on its branches. */
+    public ForcedOutcomes forcedOutcomes() {
+        return forced;
     }
 
     XaSessions sessions() {
@@ -277,6 +284,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (isListed(branch)) {
                 throw error; // it is there after all: again
             }
+            if (wasForcedToCommit(branch, error)) {
+                return;
+            }
             if (memory.wasGivenUp(branch)) {
                 throw new HeuristicException(
                         HeuristicOutcome.HAZARD,
@@ -295,6 +305,24 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
                 ? HeuristicOutcome.ROLLED_BACK
                 : HeuristicMemory.outcome(answer.errorCode);
         judge(branch, error, heuristic, HeuristicOutcome.COMMITTED);
+    }
+
+    /**
+     * Compares COMMIT with the outcome that an operator may have forced on a branch that no longer exists.
+     *
+     * @throws HeuristicException if the operator rolled it back
+     */
+    private boolean wasForcedToCommit(BranchId branch, XaError error) throws Exception {
+        Optional<Decision> outcome = forced.find(branch);
+        if (outcome.isEmpty()) {
+            return false;
+        }
+        if (outcome.get() == Decision.ABORT) {
+            throw new HeuristicException(
+                    HeuristicOutcome.ROLLED_BACK, "An operator rolled back branch " + branch, error);
+        }
+        forced.verified(branch); // before the acknowledgement, after which the log forgets the COMMIT
+        return true;
     }
 
     private static BranchMissingException missing(BranchId branch, XaError error) {
@@ -406,8 +434,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     /**
-     * {@inheritDoc} These include the branches that this process has recently completed. Branches under other resource names, such as those
-     * of a renamed bean, are reported as {@linkplain BranchesBelow#others() others}.
+     * {@inheritDoc} These include the branches that this process has recently completed and, if none is prepared, those with a
+     * {@linkplain ForcedOutcomes forced outcome}. Branches under other resource names, such as those of a renamed bean, are reported
+     * as {@linkplain BranchesBelow#others() others}.
      */
     @Override
     public BranchesBelow below(TransactionId transaction, String branch) throws Exception {
@@ -421,6 +450,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
                             .ifPresent(other -> others.put(other, BranchStatus.PREPARED))));
         }
         ours.removeIf(isBelow.negate());
+        if (ours.isEmpty()) {
+            forced.branchesOf(transaction).stream().filter(isBelow).forEach(ours::add);
+        }
         ours.addAll(memory.completed(isBelow));
         return new BranchesBelow(List.copyOf(ours), false, others);
     }

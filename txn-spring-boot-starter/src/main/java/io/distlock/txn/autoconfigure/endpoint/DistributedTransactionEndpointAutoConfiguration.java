@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure.endpoint;
 
 import io.distlock.spring.ReadOnlyEndpoint;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
+import io.distlock.txn.autoconfigure.ParticipantSource;
+import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import java.time.InstantSource;
 import org.springframework.beans.factory.ObjectProvider;
@@ -15,6 +17,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration of the endpoint {@code transactions}. */
 @AutoConfiguration(after = DistributedTransactionAutoConfiguration.class)
@@ -31,7 +34,11 @@ public final class DistributedTransactionEndpointAutoConfiguration {
             TransactionsEndpointProperties properties,
             ObjectProvider<SanitizingFunction> sanitizers,
             ObjectProvider<EndpointAccessResolver> access,
+            ObjectProvider<ParticipantSource> sources,
+            Environment environment,
             ApplicationEventPublisher publisher) {
+        SchemaInitialization branchTable = SchemaInitialization.of(
+                environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED);
         String readOnly = ReadOnlyEndpoint.hint("transactions", "POST", access);
         return new TransactionsEndpoint(
                 new TransactionQueries(
@@ -40,6 +47,7 @@ public final class DistributedTransactionEndpointAutoConfiguration {
                                 properties, sanitizers.orderedStream().toList()),
                         readOnly),
                 new ForcedResolutions(InstantSource.system()),
+                new LostLogResolution(sources::orderedStream, branchTable == SchemaInitialization.ALWAYS),
                 new ForcedResolutionAudit(publisher));
     }
 }

@@ -31,11 +31,17 @@ class TransactionsEndpoint {
 
     private final TransactionQueries queries;
     private final ForcedResolutions resolutions;
+    private final LostLogResolution lostLogs;
     private final ForcedResolutionAudit audit;
 
-    TransactionsEndpoint(TransactionQueries queries, ForcedResolutions resolutions, ForcedResolutionAudit audit) {
+    TransactionsEndpoint(
+            TransactionQueries queries,
+            ForcedResolutions resolutions,
+            LostLogResolution lostLogs,
+            ForcedResolutionAudit audit) {
         this.queries = queries;
         this.resolutions = resolutions;
+        this.lostLogs = lostLogs;
         this.audit = audit;
     }
 
@@ -125,7 +131,7 @@ class TransactionsEndpoint {
             if (discarded.isPresent()) {
                 result = discarded.get();
             } else if (branch != null && logLost) {
-                result = LostLogResolution.complete(queries.defaultEngine(), log, branch, Decision.valueOf(ordered));
+                result = lostLogs.complete(queries.defaultEngine(), log, branch, Decision.valueOf(ordered));
             } else if (log.isEmpty()) {
                 return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
             } else if (branch != null) {

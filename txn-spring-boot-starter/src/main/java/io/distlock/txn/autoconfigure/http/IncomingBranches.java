@@ -178,8 +178,9 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
                                 runtime,
                                 options,
                                 engine.calls(),
-                                new CoordinatorLookup(engine.log(), runtime.nanoTime(), foreignLogs::hasOwner)),
-                        new ServiceLogServer(runtime, options, engine.log()));
+                                new CoordinatorLookup(engine.log(), runtime.nanoTime(), foreignLogs::hasOwner),
+                                engine.resolver()::report),
+                        new ServiceLogServer(runtime, options, engine.log(), engine.resolver()::report));
                 serving = known;
             }
             return known;

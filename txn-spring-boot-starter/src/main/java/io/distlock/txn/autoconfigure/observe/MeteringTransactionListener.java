@@ -20,9 +20,19 @@ final class MeteringTransactionListener implements TransactionListener {
 
     @Override
     public void heuristic(Transaction transaction, Heuristic heuristic) {
+        count(transaction.options().name(), heuristic);
+    }
+
+    /** Only the coordinator knows the name of a transaction. */
+    @Override
+    public void heuristicFound(Heuristic heuristic) {
+        count("unknown", heuristic);
+    }
+
+    private void count(String name, Heuristic heuristic) {
         Counter.builder("distlock.transaction.heuristic")
                 .description("Branches with a heuristic outcome that contradicts the decision")
-                .tag("name", transaction.options().name())
+                .tag("name", name)
                 .tag("log", log)
                 .tag("participant", heuristic.branch().participant())
                 .register(registry)

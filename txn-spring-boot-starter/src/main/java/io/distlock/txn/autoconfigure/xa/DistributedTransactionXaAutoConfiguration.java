@@ -14,6 +14,7 @@ import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import io.distlock.txn.xa.XaUserTransaction;
 import jakarta.transaction.TransactionManager;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -85,6 +86,15 @@ public final class DistributedTransactionXaAutoConfiguration {
                 primaryDataSource(beans),
                 SchemaInitialization.of(
                         environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED));
+    }
+
+    @Bean
+    ForcedCommitVerifier xaForcedCommitVerifier(XaResources resources, DistributedTransactionProperties properties) {
+        return new ForcedCommitVerifier(
+                resources,
+                properties.recovery().interval(),
+                properties.recovery().patience(),
+                InstantSource.system());
     }
 
     private static Supplier<Optional<DataSource>> primaryDataSource(ConfigurableListableBeanFactory beans) {

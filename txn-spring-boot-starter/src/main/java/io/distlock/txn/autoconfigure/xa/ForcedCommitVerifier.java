@@ -1,0 +1,139 @@
+package io.distlock.txn.autoconfigure.xa;
+
+import io.distlock.txn.BranchId;
+import io.distlock.txn.Heuristic;
+import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.TransactionId;
+import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
+import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.Decision;
+import io.distlock.txn.spi.ForeignLogs;
+import io.distlock.txn.xa.ForcedOutcomes;
+import io.distlock.txn.xa.XaParticipant;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/**
+ * Compares the commits that operators have forced on XA branches with the initiator's log, once that responds again. An initiator that
+ * crashed before its decision sends no command, so nothing else would notice the contradiction. Thread-safe.
+ */
+final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(ForcedCommitVerifier.class);
+
+    private final XaResources resources;
+    private final Duration interval;
+    private final Duration patience;
+    private final InstantSource clock;
+    private final ScheduledThreadPoolExecutor thread;
+
+    /** When the log first responded without a decision. Confined to the thread. */
+    private final Map<BranchId, Instant> undecidedSince = new HashMap<>();
+
+    /** @param patience how long a live coordinator may take to decide */
+    ForcedCommitVerifier(XaResources resources, Duration interval, Duration patience, InstantSource clock) {
+        this.patience = patience;
+        this.resources = resources;
+        this.interval = interval;
+        this.clock = clock;
+        CustomizableThreadFactory factory = new CustomizableThreadFactory("distlock-txn-forced-commits-");
+        factory.setDaemon(true);
+        this.thread = new ScheduledThreadPoolExecutor(1, factory);
+    }
+
+    @Override
+    public void started(RunningEngine engine) {
+        engine.foreignLogs().ifPresent(logs -> {
+            var participants = resources.participants();
+            var unused = thread.scheduleWithFixedDelay(
+                    () -> participants.forEach(participant -> verifyAll(participant, logs, engine)),
+                    interval.toNanos(),
+                    interval.toNanos(),
+                    TimeUnit.NANOSECONDS);
+        });
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+
+    private void verifyAll(XaParticipant participant, ForeignLogs logs, RunningEngine engine) {
+        Set<String> unavailable = new HashSet<>();
+        try {
+            for (BranchId branch : participant.forcedOutcomes().unverifiedCommits()) {
+                String logId = branch.transaction().log();
+                try {
+                    if (logs.hasOwner(logId) && !unavailable.contains(logId)) {
+                        verify(branch, participant, logs, engine);
+                    }
+                } catch (ExecutionException e) {
+                    log.debug("The forced commit of {} cannot be verified yet", branch, e);
+                    unavailable.add(logId);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            log.debug("Verifying the forced commits of '{}' failed and will be retried", participant.name(), e);
+        }
+    }
+
+    private void verify(BranchId branch, XaParticipant participant, ForeignLogs logs, RunningEngine engine)
+            throws Exception {
+        ForcedOutcomes forced = participant.forcedOutcomes();
+        if (participant.status(branch) == BranchStatus.PREPARED) {
+            return; // the outcome is stored before it is applied
+        }
+        Optional<Decision> decision = decisionFor(branch, logs);
+        if (decision.isEmpty()) {
+            return;
+        }
+        // A log forgets an acknowledged COMMIT, so its ABORT counts only if no COMMIT has arrived in the meantime.
+        if (decision.get() == Decision.ABORT && forced.isUnverified(branch)) {
+            Heuristic heuristic = new Heuristic(
+                    branch,
+                    HeuristicOutcome.COMMITTED,
+                    "An operator committed the branch, but its transaction was aborted",
+                    clock.instant());
+            await(logs.note(heuristic));
+            engine.resolver().report(heuristic);
+        }
+        forced.verified(branch);
+        undecidedSince.remove(branch);
+    }
+
+    /** Empty while the coordinator may still decide. A rollback is not logged, so only recording ABORT rules out a later COMMIT. */
+    private Optional<Decision> decisionFor(BranchId branch, ForeignLogs logs)
+            throws ExecutionException, InterruptedException {
+        TransactionId transaction = branch.transaction();
+        ForeignLogs.State state = await(logs.read(transaction));
+        if (state.decision().isPresent()) {
+            return state.decision().map(record -> record.decisionFor(branch));
+        }
+        Instant now = clock.instant();
+        Instant since = undecidedSince.computeIfAbsent(branch, first -> now);
+        return state.orphaned() || now.isAfter(since.plus(patience))
+                ? Optional.of(await(logs.abort(transaction)).decisionFor(branch))
+                : Optional.empty();
+    }
+
+    /** The calls of {@link ForeignLogs} complete within a bounded time. */
+    private static <T> T await(CompletionStage<T> call) throws ExecutionException, InterruptedException {
+        return call.toCompletableFuture().get();
+    }
+}
