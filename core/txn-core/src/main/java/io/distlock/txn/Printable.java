@@ -30,7 +30,7 @@ public final class Printable {
         return text.length() > lengthMax ? printable + "..." : printable.toString();
     }
 
-    /** What a failure says, what the first of its causes says, and where that was thrown. */
+    /** What a failure says, what the first of its causes says, and where that was thrown, unless that is inside the JDK. */
     public static String of(Throwable failure) {
         Throwable first = failure;
         for (int i = 0; i < CAUSES_MAX && first.getCause() != null; i++) {
@@ -41,7 +41,12 @@ public final class Printable {
             text += ", caused by " + of(first.toString(), FAILURE_LENGTH_MAX);
         }
         StackTraceElement[] stack = first.getStackTrace();
-        return stack.length == 0 ? text : text + ", at " + stack[0];
+        return stack.length == 0 || isInJdk(stack[0]) ? text : text + ", at " + stack[0];
+    }
+
+    private static boolean isInJdk(StackTraceElement frame) {
+        String module = frame.getModuleName();
+        return module != null && (module.startsWith("java.") || module.startsWith("jdk."));
     }
 
     private static boolean isUnprintable(int c) {

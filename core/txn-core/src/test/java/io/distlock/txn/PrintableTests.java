@@ -1,6 +1,7 @@
 package io.distlock.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,13 @@ class PrintableTests {
                 .startsWith(
                         "java.lang.IllegalStateException: confirm failed, caused by java.lang.Exception: no\\u000astock, at ")
                 .contains("PrintableTests.java");
+    }
+
+    @Test
+    void placeInsideTheJdkIsOmitted() {
+        Throwable failure = catchThrowable(() -> Integer.parseInt("many"));
+
+        assertThat(Printable.of(failure)).isEqualTo(failure.toString());
     }
 
     @Test

@@ -605,6 +605,10 @@ function situation(transaction) {
     if (transaction.doubt || transaction.state === 'unsure') {
         return {urgency: 4, label: 'Outcome unknown', text: 'The transaction may have committed: the decision log has not responded.'};
     }
+    if (transaction.waitingFor) {
+        const {service, advice} = transaction.waitingFor;
+        return {urgency: 3, label: 'In doubt', text: `${service ? `Waiting for service ${visible(service)}. ` : ''}${plain(advice)}`};
+    }
     if (!decision && transaction.state === 'in-doubt') {
         const text = `${names} ${open.length === 1 ? 'is' : 'are'} prepared and waiting for the coordinator's decision.`;
         return ageOf(transaction) > 10 ? {urgency: 3, label: 'In doubt', text} : {urgency: 0, label: 'Prepared', text};
@@ -637,6 +641,9 @@ function situation(transaction) {
 }
 
 function transactionTitle(transaction) {
+    if (transaction.waitingFor?.service) {
+        return `Transaction of service ${visible(transaction.waitingFor.service)}`;
+    }
     return visible(transaction.name ?? (transaction.state === 'sending' ? 'Committed transaction' : 'Transaction from another process'));
 }
 
@@ -699,6 +706,7 @@ const transactions = {
         write(this.headline, urgent ? `${count(urgent, 'transaction needs attention', 'transactions need attention')}`
             : all.length ? `${count(all.length, 'transaction')} in progress` : 'Transactions');
         write(this.subline, !urgent ? '' : all[0].situation.urgency === NEEDS_A_PERSON ? 'A heuristic outcome requires a manual check of the data. Recovery retries the other transactions.'
+            : all[0].waitingFor ? all[0].situation.text
             : 'Recovery retries unfinished branches automatically.');
         this.notes.replaceChildren(...notes.map(text => notice(text, 'warning')));
         showItems(this.list, all.slice(0, this.rows), transaction => transaction.id, transactionItem);
@@ -1119,10 +1127,10 @@ transactions.detail = async id => {
     const at = situation(transaction);
     return {title: transactionTitle(transaction), parts: [
         element('p', {class: 'situation'}, element('span', {class: `pill ${urgencyClass(at.urgency)}`}, at.label), ' ', at.text),
-        at.urgency > 1 && at.urgency < NEEDS_A_PERSON
+        at.urgency > 1 && at.urgency < NEEDS_A_PERSON && !transaction.waitingFor
             ? element('p', {class: 'situation'}, 'Recovery completes the transaction automatically once the cause is fixed.') : null,
         transaction.branches.length ? phases(transaction) : notice('The transaction has no branches yet.'),
-        element('div', {}, transaction.branches.map(branchPart)),
+        element('div', {}, transaction.branches.map((branch, index) => branchPart(transaction, branch, index))),
         facts([
             ['Started', transaction.since ? `${timeOfDay(transaction.since)}, ${spoken(seconds(transaction.age))} ago` : null],
             ['Rollback cause', transaction.rollbackCause ? visible(transaction.rollbackCause) : null],
@@ -1130,13 +1138,14 @@ transactions.detail = async id => {
             ['Decision log', visible(transaction.log)],
             ['ID', transaction.id]
         ]),
-        transaction.state === 'sending' && changes.areAllowed('transactions') ? null
+        // resolving needs the log that the transaction is waiting for
+        transaction.waitingFor || transaction.state === 'sending' && changes.areAllowed('transactions') ? null
             : actionPart('transactions', 'Resolve \u2026', 'To resolve transactions or settle branches, set management.endpoint.transactions.access=unrestricted.')
     ], act: index => index === undefined ? resolve(transaction) : settle(transaction, transaction.branches[index])};
 };
 
 /** What an operator needs to identify an unfinished branch and to complete it manually. */
-function branchPart(branch, index) {
+function branchPart(transaction, branch, index) {
     if (branch.state === 'ended' || !(branch.lastError || branch.settleable || branch.arguments || branch.argumentsNote)) {
         return null;
     }
@@ -1151,7 +1160,7 @@ function branchPart(branch, index) {
             ['Arguments', values.length ? element('ul', {}, values) : visible(branch.argumentsNote ?? '')]
         ]),
         branch.target ? element('p', {class: 'hint'}, `To inspect or settle this branch, open the same transaction ID in the console of service ${placeOf(branch)}.`) : null,
-        branch.settleable && changes.areAllowed('transactions')
+        branch.settleable && !transaction.waitingFor && changes.areAllowed('transactions')
             ? element('p', {class: 'actions'}, element('button', {type: 'button', value: index, onclick}, isSending(branch) ? 'Discard messages \u2026' : 'Mark as settled \u2026')) : null);
 }
 

@@ -1,7 +1,6 @@
 package io.distlock.txn.recovery;
 
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,7 +55,7 @@ final class FailingBranches {
     synchronized int failed(BranchId branch, Throwable failure) {
         BranchFailure previous = failures.remove(branch);
         int attempts = previous == null ? 1 : previous.attempts() + 1;
-        failures.put(branch, new BranchFailure(attempts, Printable.of(failure)));
+        failures.put(branch, new BranchFailure(attempts, MissingDecision.describe(failure)));
         seenInThisPass.add(branch);
         if (failures.size() > SIZE_MAX) {
             BranchId eldest = failures.keySet().iterator().next();

@@ -1,7 +1,6 @@
 package io.distlock.txn.recovery;
 
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
 import io.distlock.txn.engine.RetryPause;
@@ -41,6 +40,7 @@ final class ForeignLogRecovery {
     private final RecoveryOptions options;
     private final ForeignLogs logs;
     private final FailingBranches failures;
+    private final MissingDecisions missing;
     private final InDoubtResolver resolver;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
 
@@ -55,13 +55,15 @@ final class ForeignLogRecovery {
             RecoveryOptions options,
             ForeignLogs logs,
             FailingBranches failures,
+            MissingDecisions missing,
             Predicate<BranchId> isOverdue) {
         this.setup = setup;
         this.options = options;
         this.logs = logs;
         this.failures = failures;
+        this.missing = missing;
         BranchNotifier notifier = new BranchNotifier(setup, failures, (heuristic, decision) -> logs.note(heuristic));
-        this.resolver = new InDoubtResolver(setup, options, transaction -> false, isOverdue, notifier);
+        this.resolver = new InDoubtResolver(setup, options, transaction -> false, isOverdue, notifier, missing);
     }
 
     /**
@@ -82,7 +84,12 @@ final class ForeignLogRecovery {
                     seen.stream().map(doubt -> doubt.branch().participant()).collect(Collectors.toSet()));
             // Phase two may have finished the branches of a log.
             resumeAfter.keySet().removeIf(source -> isIdle(source, due));
-            failedScans.keySet().removeIf(source -> isIdle(source, due));
+            for (Source source : List.copyOf(failedScans.keySet())) {
+                if (isIdle(source, due)) {
+                    failedScans.remove(source);
+                    missing.forgetLog(source.log());
+                }
+            }
         }
     }
 
@@ -213,22 +220,31 @@ final class ForeignLogRecovery {
                 return done();
             }
             return resolution(doubt)
-                    .thenAccept(found -> found.ifPresent(resolution ->
-                            commands.add(resolver.tell(doubt, resolution).toCompletableFuture())))
+                    .thenAccept(found -> {
+                        missing.responded(doubt.branch().transaction());
+                        found.ifPresent(resolution ->
+                                commands.add(resolver.tell(doubt, resolution).toCompletableFuture()));
+                    })
                     .exceptionallyCompose(failure -> {
-                        staysInDoubt(doubt.branch(), Objects.requireNonNull(BranchNotifier.cause(failure)));
+                        staysInDoubt(doubt, Objects.requireNonNull(BranchNotifier.cause(failure)));
                         return done();
                     });
         }
 
-        private void staysInDoubt(BranchId branch, Throwable failure) {
+        private void staysInDoubt(InDoubtBranch doubt, Throwable failure) {
+            BranchId branch = doubt.branch();
+            MissingDecision cause = MissingDecision.of(logs.owner(source.log()), failure);
+            missing.failed(branch.transaction(), cause);
             failedRequests++;
             failures.failed(branch, failure);
             if (failedRequests == 1 && RetryPause.isWorthAWarning(failedScans.merge(source, 1, Integer::sum))) {
                 log.warn(
-                        "Branch {} stays in doubt and keeps its locks until the initiating service responds, and so may other branches of its log: {}",
+                        "Branch {} stays in doubt and keeps its locks, and so may other branches of its log. It has waited {} s"
+                                + " for service '{}'. {}",
                         branch,
-                        Printable.of(failure));
+                        doubt.age().toSeconds(),
+                        cause.service().orElse(source.log()),
+                        cause.advice());
             }
         }
     }

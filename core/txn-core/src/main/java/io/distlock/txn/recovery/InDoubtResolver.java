@@ -3,6 +3,7 @@ package io.distlock.txn.recovery;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
+import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -35,6 +36,7 @@ final class InDoubtResolver {
     private final Predicate<TransactionId> isOpenHere;
     private final Predicate<BranchId> isOverdue;
     private final BranchNotifier notifier;
+    private final MissingDecisions missing;
 
     /** By participant, the last branch of a pass that ran out of pages. */
     private final Map<String, BranchId> resumeAfter = new ConcurrentHashMap<>();
@@ -44,12 +46,14 @@ final class InDoubtResolver {
             RecoveryOptions options,
             Predicate<TransactionId> isOpenHere,
             Predicate<BranchId> isOverdue,
-            BranchNotifier notifier) {
+            BranchNotifier notifier,
+            MissingDecisions missing) {
         this.setup = setup;
         this.options = options;
         this.isOpenHere = isOpenHere;
         this.isOverdue = isOverdue;
         this.notifier = notifier;
+        this.missing = missing;
     }
 
     /** Asks for all participants; never exceptional. */
@@ -155,7 +159,22 @@ final class InDoubtResolver {
 
     private CompletionStage<Boolean> ask(InDoubtBranch doubt) {
         DecisionRecord abort = abort(doubt.branch());
-        return setup.log().abort(abort).thenCompose(resolution -> tell(doubt, resolution, abort));
+        return setup.log()
+                .abort(abort)
+                .whenComplete((resolution, failure) -> {
+                    if (failure != null && CopiedLogException.in(failure).isPresent()) {
+                        leaveToAnotherCopy(doubt, MissingDecision.of(Optional.empty(), failure));
+                    }
+                })
+                .thenCompose(resolution -> tell(doubt, resolution, abort));
+    }
+
+    /** Does not warn of young branches, which the other environment completes all the time. */
+    private void leaveToAnotherCopy(InDoubtBranch doubt, MissingDecision cause) {
+        if (doubt.age().compareTo(options.lookAfter()) >= 0
+                && missing.failed(doubt.branch().transaction(), cause)) {
+            log.warn("Branch {} stays in doubt and keeps its locks. {}", doubt.branch(), cause.advice());
+        }
     }
 
     private DecisionRecord abort(BranchId branch) {

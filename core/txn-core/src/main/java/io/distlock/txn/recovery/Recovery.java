@@ -39,6 +39,7 @@ public final class Recovery implements AutoCloseable {
     private final Optional<ForeignLogs> foreignLogs;
     private final Optional<ForeignLogRecovery> foreign;
     private final FailingBranches failures = new FailingBranches();
+    private final MissingDecisions missing = new MissingDecisions();
     private volatile RecoveryReport report = RecoveryReport.NONE;
     private @Nullable Future<?> next;
     private boolean running;
@@ -80,13 +81,14 @@ public final class Recovery implements AutoCloseable {
             Predicate<BranchId> isOverdue,
             Optional<ForeignLogs> foreignLogs) {
         this.foreignLogs = foreignLogs;
-        this.foreign = foreignLogs.map(logs -> new ForeignLogRecovery(setup, options, logs, failures, isOverdue));
+        this.foreign =
+                foreignLogs.map(logs -> new ForeignLogRecovery(setup, options, logs, failures, missing, isOverdue));
         this.setup = setup;
         this.options = options;
         this.isOpenHere = isOpenHere;
         BranchNotifier notifier = new BranchNotifier(setup, failures);
         this.owners = new OwnerRecovery(setup, notifier);
-        this.inDoubt = new InDoubtResolver(setup, options, isOpenHere, isOverdue, notifier);
+        this.inDoubt = new InDoubtResolver(setup, options, isOpenHere, isOverdue, notifier, missing);
         setup.log().listen(new DecisionLogListener() {
             @Override
             public void ownerGone() {
@@ -118,6 +120,11 @@ public final class Recovery implements AutoCloseable {
     /** Returns why recovery in this process cannot finish the branch; empty if it has not failed here. Does not block. */
     public Optional<BranchFailure> failure(BranchId branch) {
         return failures.find(branch);
+    }
+
+    /** Returns why another service's log or a copied log yields no decision for a transaction; empty if it has not failed. Does not block. */
+    public Optional<MissingDecision> missingDecision(TransactionId transaction) {
+        return missing.find(transaction);
     }
 
     /** Makes a pass now, in addition to those that are scheduled. Never exceptional: failures are in the report. */

@@ -32,7 +32,18 @@ record LogAnswer(String log, Kind kind, List<String> branches) {
         /** No decision was read, and the coordinator is no longer alive. */
         ORPHANED,
         /** The transaction belongs to a log with a different id; nothing was read or written. */
-        FOREIGN;
+        FOREIGN,
+        /** The transaction began in another copy of the log, so it was not aborted. */
+        COPY;
+
+        /** A client that does not know COPY treats it like an unavailable log. */
+        int status() {
+            return switch (this) {
+                case FOREIGN -> 409;
+                case COPY -> 503;
+                default -> 200;
+            };
+        }
 
         String text() {
             return name().toLowerCase(Locale.ROOT);

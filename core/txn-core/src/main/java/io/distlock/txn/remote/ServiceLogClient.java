@@ -4,6 +4,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.spi.ForeignLogs.State;
@@ -48,6 +49,11 @@ public final class ServiceLogClient implements ForeignLogs {
     }
 
     @Override
+    public Optional<String> owner(String log) {
+        return Optional.ofNullable(ownersByPrefix.get(ServiceLogIds.prefixIn(log)));
+    }
+
+    @Override
     public Set<String> known() {
         return Set.copyOf(logsByService.values());
     }
@@ -71,6 +77,7 @@ public final class ServiceLogClient implements ForeignLogs {
         return ask(transaction, "POST", "/abort").thenApply(answer -> switch (answer.kind()) {
             case COMMIT, ABORT -> new Resolution.Recorded(decision(transaction, answer));
             case RETIRED -> new Resolution.Retired();
+            case COPY -> throw ofAnotherCopy(transaction);
             default -> throw unexpected(transaction, answer);
         });
     }
@@ -104,7 +111,8 @@ public final class ServiceLogClient implements ForeignLogs {
                     if (!answer.log().equals(transaction.log())) {
                         throw new DecisionLogException(
                                 ("Service '%s' responded from log %s, but transaction %s belongs to another one: its database"
-                                                + " was replaced, or its instances use different databases")
+                                                + " was replaced, or its instances use different databases."
+                                                + " Start an instance on the original database")
                                         .formatted(service, answer.log(), transaction));
                     }
                     return answer;
@@ -133,6 +141,13 @@ public final class ServiceLogClient implements ForeignLogs {
                 transaction,
                 "service " + service,
                 runtimeOf(service).wallClock().instant());
+    }
+
+    private CopiedLogException ofAnotherCopy(TransactionId transaction) {
+        return new CopiedLogException(
+                ("Transaction %s began in a copy of the log of service '%s', in a database with another name. If another environment"
+                                + " shares the database server, leave its branches to it. If the log was moved, complete them with logLost")
+                        .formatted(transaction, ownerOf(transaction)));
     }
 
     private String ownerOf(TransactionId transaction) {

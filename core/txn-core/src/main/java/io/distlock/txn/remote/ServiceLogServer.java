@@ -9,6 +9,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.remote.LogAnswer.Kind;
 import io.distlock.txn.remote.Refusal.Reason;
 import io.distlock.txn.remote.RemoteBranches.ServeResult;
+import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Incarnation;
@@ -59,6 +60,7 @@ public final class ServiceLogServer {
     private final String prefix;
     private final Consumer<Heuristic> heuristics;
     private final AtomicLong failures = new AtomicLong();
+    private final AtomicLong declined = new AtomicLong();
 
     public ServiceLogServer(RemoteRuntime runtime, RemoteOptions options, DecisionLog log) {
         this(runtime, options, log, heuristic -> {});
@@ -103,7 +105,7 @@ public final class ServiceLogServer {
                 .thenCompose(mine -> mine.log().startsWith(prefix)
                         ? execute(request, mine)
                                 .<ServeResult>thenApply(answer -> new ServeResult.Answered(
-                                        answer.kind() == Kind.FOREIGN ? 409 : 200,
+                                        answer.kind().status(),
                                         answer.write(runtime.keys().respondingTo(commands), nonce, line)))
                         : refused(Refusal.of(Reason.NO_SERVICE_LOG)))
                 .exceptionally(failure -> unavailable(request, line, failure));
@@ -142,13 +144,22 @@ public final class ServiceLogServer {
             return log.abort(abort)
                     .thenCompose(resolution -> resolution instanceof Resolution.Recorded recorded
                             ? CompletableFuture.completedFuture(LogAnswer.of(id, recorded.record()))
-                            : retired(mine));
+                            : retired(mine))
+                    .exceptionallyCompose(failure -> CopiedLogException.in(failure)
+                            .map(copied -> CompletableFuture.completedFuture(declined(id, copied)))
+                            .orElseGet(() -> CompletableFuture.failedFuture(failure)));
         }
         return log.read(transaction)
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(LogAnswer.of(id, found.get()))
                         : mayLive(transaction.incarnation())
                                 .thenApply(alive -> LogAnswer.of(id, alive ? Kind.UNDECIDED : Kind.ORPHANED)));
+    }
+
+    private LogAnswer declined(String id, CopiedLogException copied) {
+        LOG.atLevel(declined.getAndIncrement() % FAILURES_PER_WARNING == 0 ? Level.WARN : Level.DEBUG)
+                .log("Declined another service's request to abort. {}", copied.getMessage());
+        return LogAnswer.of(id, Kind.COPY);
     }
 
     /** The id is cached. A database that was replaced under this process knows no coordinator, including this one. */

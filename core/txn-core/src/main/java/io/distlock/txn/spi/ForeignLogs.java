@@ -18,6 +18,11 @@ public interface ForeignLogs {
     /** Whether a configured service owns the log with this id. Sends nothing. */
     boolean hasOwner(String log);
 
+    /** Returns the name of the service that owns the log with this id, for display. Sends nothing. */
+    default Optional<String> owner(String log) {
+        return Optional.empty();
+    }
+
     /** The ids of the logs that have responded so far. Sends nothing. */
     Set<String> known();
 

@@ -170,7 +170,9 @@ final class ForcedResolutions {
         return target == null
                 ? new Result(
                         "not-supported",
-                        "This service has no TCC participant '%s'.".formatted(branch.participant()),
+                        ("Only TCC branches can be settled, and this service has no TCC participant '%s'. An XA branch completes"
+                                        + " when its decision log responds.")
+                                .formatted(branch.participant()),
                         false)
                 : new Result(
                         "remote-branch",

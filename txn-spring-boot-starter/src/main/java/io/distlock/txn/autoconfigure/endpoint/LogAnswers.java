@@ -1,10 +1,12 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
 import io.distlock.txn.DecisionLogException;
+import io.distlock.txn.spi.CopiedLogException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for answers of a decision log, for a bounded time. */
 final class LogAnswers {
@@ -21,10 +23,17 @@ final class LogAnswers {
             Thread.currentThread().interrupt();
             throw new DecisionLogException("Interrupted while querying decision log '%s'".formatted(log), e);
         } catch (ExecutionException e) {
-            throw new DecisionLogException("Decision log '%s' did not respond: %s".formatted(log, e.getCause()), e);
+            throw CopiedLogException.in(e)
+                    .<DecisionLogException>map(copied -> copied)
+                    .orElseGet(() -> new DecisionLogException(
+                            "Decision log '%s' did not respond: %s".formatted(log, describe(e.getCause())), e));
         } catch (TimeoutException e) {
             throw new DecisionLogException(
                     "Decision log '%s' did not respond within %d s".formatted(log, SECONDS_MAX), e);
         }
+    }
+
+    private static String describe(@Nullable Throwable failure) {
+        return String.valueOf(failure instanceof DecisionLogException ? failure.getMessage() : failure);
     }
 }

@@ -7,6 +7,7 @@ import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.endpoint.ForcedResolutions.Result;
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.recovery.MissingDecision;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.xa.XaParticipant;
@@ -91,6 +92,13 @@ final class LostLogResolution {
     }
 
     private static boolean isAvailable(DecidingLog log, BranchId branch) {
+        if (log.engine()
+                .recovery()
+                .missingDecision(branch.transaction())
+                .filter(MissingDecision::ofAnotherCopy)
+                .isPresent()) {
+            return false; // it responds, but will never decide this transaction
+        }
         if (log.remote().isEmpty()) {
             return true; // it has just identified itself
         }

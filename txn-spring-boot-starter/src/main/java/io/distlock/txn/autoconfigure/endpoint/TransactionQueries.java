@@ -131,7 +131,7 @@ final class TransactionQueries {
     /** Adds the failures of recovery in this process, and marks the branches that can be settled here. */
     private TransactionView withLocalState(TransactionView view) {
         TransactionId id = TransactionId.parse(view.id());
-        return view.mapBranches(branch -> {
+        return withMissingDecision(view, id).mapBranches(branch -> {
             TransactionView.Branch shown = branch;
             for (RunningEngine engine : engines.started()) {
                 BranchFailure failure = engine.recovery().failure(branch.id(id)).orElse(null);
@@ -146,6 +146,17 @@ final class TransactionQueries {
             }
             return shown;
         });
+    }
+
+    private TransactionView withMissingDecision(TransactionView view, TransactionId id) {
+        if (!view.lacksDecision()) {
+            return view;
+        }
+        return engines.started().stream()
+                .flatMap(engine -> engine.recovery().missingDecision(id).stream())
+                .findFirst()
+                .map(view::with)
+                .orElse(view);
     }
 
     /** Returns whether the log may have more decisions. */

@@ -8,6 +8,7 @@ import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.engine.BranchReport;
 import io.distlock.txn.engine.TransactionReport;
 import io.distlock.txn.messaging.PendingMessages;
+import io.distlock.txn.recovery.MissingDecision;
 import io.distlock.txn.remote.RemoteParticipant;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -28,6 +29,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param name null if it is not open in this process, as the three that follow
  * @param state how far the coordinator is; {@code decided}, {@code in-doubt} or {@code sending} if it is not of this process
  * @param decision null if none stands in the log
+ * @param waitingFor null unless recovery cannot obtain the decision from another service or from a copied log
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record TransactionView(
@@ -40,7 +42,8 @@ record TransactionView(
         List<Branch> branches,
         @Nullable Decision decision,
         @Nullable String rollbackCause,
-        @Nullable String doubt)
+        @Nullable String doubt,
+        @Nullable WaitingFor waitingFor)
         implements OperationResponseBody {
 
     private static final String PREPARED = "prepared";
@@ -148,6 +151,15 @@ record TransactionView(
      */
     record Decision(String outcome, String writer, Instant recordedAt, List<HeuristicBranch> heuristics) {}
 
+    /**
+     * What keeps the decision from this service.
+     *
+     * @param service that owns the log; null if it is the log of this service
+     * @param advice cause and remedy
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record WaitingFor(@Nullable String service, String advice) {}
+
     /** A branch that ended on its own, and how. */
     record HeuristicBranch(String branch, String participant, String outcome, String message, Instant noticedAt) {}
 
@@ -162,12 +174,13 @@ record TransactionView(
                 report.branches().stream().map(TransactionView::branch).toList(),
                 null,
                 report.rollbackCause().map(OutsideText::of).orElse(null),
-                report.doubt().map(OutsideText::of).orElse(null));
+                report.doubt().map(OutsideText::of).orElse(null),
+                null);
     }
 
     static TransactionView of(String log, DecisionRecord record) {
         return new TransactionView(
-                        record.transaction().toString(), log, null, "decided", null, null, List.of(), null, null, null)
+                        record.transaction().toString(), log, null, "decided", null, null, List.of(), null, null, null, null)
                 .with(record);
     }
 
@@ -180,6 +193,7 @@ record TransactionView(
                         null,
                         null,
                         List.of(),
+                        null,
                         null,
                         null,
                         null)
@@ -197,7 +211,7 @@ record TransactionView(
                 record.writer(),
                 millis(record.recordedAt()),
                 record.heuristics().stream().map(TransactionView::heuristic).toList());
-        return new TransactionView(id, log, name, state, since, age, all, stands, rollbackCause, doubt);
+        return new TransactionView(id, log, name, state, since, age, all, stands, rollbackCause, doubt, waitingFor);
     }
 
     /** With what a participant says of its branch. */
@@ -210,13 +224,14 @@ record TransactionView(
         } else {
             all.add(Branch.of(branch, doubtful.branch().participant()).inDoubt(preparedFor));
         }
-        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt);
+        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor);
     }
 
     static TransactionView of(String log, PendingMessages.Pending messages) {
         String id = messages.branch().transaction().toString();
         Duration age = messages.age().truncatedTo(ChronoUnit.MILLIS);
-        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null).with(messages);
+        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null)
+                .with(messages);
     }
 
     /** With a branch that has committed, but whose messages the broker does not have yet. */
@@ -230,7 +245,7 @@ record TransactionView(
                         messages.attempts(),
                         messages.lastError().map(OutsideText::of).orElse(null))
                 .asSettleable());
-        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt);
+        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor);
     }
 
     TransactionView mapBranches(UnaryOperator<Branch> change) {
@@ -244,7 +259,18 @@ record TransactionView(
                 branches.stream().map(change).toList(),
                 decision,
                 rollbackCause,
-                doubt);
+                doubt,
+                waitingFor);
+    }
+
+    TransactionView with(MissingDecision cause) {
+        WaitingFor waiting = new WaitingFor(cause.service().orElse(null), cause.advice());
+        return new TransactionView(id, log, name, state, since, age, branches, decision, rollbackCause, doubt, waiting);
+    }
+
+    /** Whether branches are prepared, and neither a coordinator in this process nor a decision is known. */
+    boolean lacksDecision() {
+        return state.equals("in-doubt") && decision == null;
     }
 
     private boolean knows(String branch) {

@@ -59,9 +59,22 @@ final class TransactionsHealthIndicator extends AbstractHealthIndicator {
         details.put("open", engine.engine().openTransactions());
         details.put("inDoubt", recovery.inDoubt().size());
         details.put("oldestInDoubt", recovery.oldestInDoubt().toString());
+        List<String> awaited = awaitedServices(engine, recovery);
+        if (!awaited.isEmpty()) {
+            details.put("waitingFor", awaited);
+        }
         details.put("heuristics", recovery.heuristics());
         recovery.endedAt().ifPresent(at -> details.put("lastRecovery", at.toString()));
         recovery.failure().ifPresent(failure -> details.put("lastRecoveryFailure", failure));
         return details;
+    }
+
+    private static List<String> awaitedServices(RunningEngine engine, RecoveryReport recovery) {
+        return recovery.inDoubt().stream()
+                .flatMap(doubt -> engine.recovery().missingDecision(doubt.branch().transaction()).stream())
+                .flatMap(missing -> missing.service().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

@@ -121,8 +121,8 @@ final class ServiceLogs
                                     Thread.currentThread().interrupt();
                                 }
                                 throw new DecisionLogException(
-                                        ("Service '%1$s' did not respond (%2$s). If it is running and not registered for discovery, set"
-                                                        + " distlock.txn.http.targets.%1$s.url")
+                                        ("Service '%1$s' did not respond (%2$s). Start an instance of it. If it is running and"
+                                                        + " not registered for discovery, set distlock.txn.http.targets.%1$s.url")
                                                 .formatted(service, e),
                                         e);
                             }

@@ -7,6 +7,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.xa.ForcedOutcomes;
@@ -83,7 +84,9 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoClo
                     }
                 } catch (ExecutionException e) {
                     log.debug("The forced commit of {} cannot be verified yet", branch, e);
-                    unavailable.add(logId);
+                    if (CopiedLogException.in(e).isEmpty()) {
+                        unavailable.add(logId);
+                    }
                 }
             }
         } catch (InterruptedException e) {

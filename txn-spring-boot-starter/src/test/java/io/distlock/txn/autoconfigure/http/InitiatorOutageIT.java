@@ -12,6 +12,7 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.engine.TransactionState;
+import io.distlock.txn.log.jdbc.DecisionLogSchema;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,18 +21,26 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import javax.sql.XAConnection;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -39,12 +48,15 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -52,8 +64,10 @@ import org.springframework.web.client.RestClient;
 
 /** What an operator of a called service sees and can do while its XA branch waits for an initiator that it cannot reach. */
 @Tag("database")
+@ExtendWith(OutputCaptureExtension.class)
 class InitiatorOutageIT {
 
+    private static final String LOG_TABLES = "distlock_txn_service_";
     private static final int POOL_SIZE = 4;
 
     /** The services that receive commands and log requests. The others have a closed port. */
@@ -149,6 +163,81 @@ class InitiatorOutageIT {
         String response = force(sibling, branch, "ABORT");
 
         assertThat(response).contains("completed-without-log", "was not stored", "distlock_txn_branch");
+    }
+
+    @Test
+    void endpointHealthAndLogNameTheServiceAndTheRemedy(CapturedOutput log) throws Exception {
+        BranchId branch = commitWithoutPhaseTwo();
+
+        eventually(() -> assertThat(show(stock, branch))
+                .contains("\"waitingFor\":{\"service\":\"order\"", "Start an instance", "preparedFor", "lastError")
+                .doesNotContain(", at "));
+        assertThat(get(stock, "health/transactions")).contains("\"waitingFor\":[\"order\"]");
+        try (ConfigurableApplicationContext unused = start("stock", "stock_db")) { // it has not warned yet
+            eventually(() -> assertThat(log.getAll().lines())
+                    .filteredOn(line -> line.contains(branch + " stays in doubt"))
+                    .anySatisfy(line -> assertThat(line)
+                            .containsPattern("waited \\d+ s for service 'order'")
+                            .contains("Start an instance")
+                            .doesNotContain(", at ")));
+        }
+    }
+
+    @Test
+    void healthRespondsWhileTheApplicationPoolIsExhausted() throws Exception {
+        List<Connection> taken = new ArrayList<>();
+        try {
+            for (int i = 0; i < POOL_SIZE; i++) {
+                taken.add(stock.getBean(DataSource.class).getConnection());
+            }
+
+            assertThat(get(stock, "health/transactions")).contains("\"status\":\"UP\"");
+        } finally {
+            taken.forEach(JdbcUtils::closeConnection);
+        }
+    }
+
+    @Test
+    void branchOfAMovedLogIsExplainedAndCanBeCompleted(CapturedOutput log) throws Exception {
+        BranchId branch = leaveUndecided();
+        DecisionLogSchema.create(source("moved_db"), LOG_TABLES);
+        jdbc("moved_db").sql("DELETE FROM " + LOG_TABLES + "log").update();
+        jdbc("moved_db")
+                .sql("INSERT INTO " + LOG_TABLES + "log (singleton, log_id) VALUES (:singleton, :log_id)")
+                .params(jdbc("order_db")
+                        .sql("SELECT singleton, log_id FROM " + LOG_TABLES + "log")
+                        .query()
+                        .singleRow())
+                .update();
+        BranchId own = new BranchId(branch.transaction(), "9", "order:dataSource");
+        prepareInMovedDatabase(own);
+
+        try (ConfigurableApplicationContext moved = start("order", "moved_db")) {
+            REACHABLE.put("order", address(moved));
+
+            eventually(() -> assertThat(show(stock, branch)).contains("began in a copy"));
+            eventually(() -> assertThat(show(moved, own)).contains("waitingFor", "outside the database 'moved_db'"));
+            assertThat(log.getAll()).contains("Declined another service's request").doesNotContain("Cannot serve");
+            assertThat(force(stock, branch, "ABORT")).contains("completed-without-log");
+            assertThat(force(moved, own, "ABORT")).contains("completed-without-log");
+        }
+    }
+
+    private static void prepareInMovedDatabase(BranchId branch) throws Exception {
+        jdbc("moved_db").sql("CREATE TABLE entry (amount INT)").update();
+        XAConnection session = DatabaseUrl.xaDataSource(server.jdbcUrl("moved_db")).getXAConnection();
+        try {
+            Connection connection = session.getConnection();
+            Xid xid = new StoredXid(branch);
+            session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            try (Statement insert = connection.createStatement()) {
+                insert.executeUpdate("INSERT INTO entry VALUES (1)");
+            }
+            session.getXAResource().end(xid, XAResource.TMSUCCESS);
+            session.getXAResource().prepare(xid);
+        } finally {
+            session.close();
+        }
     }
 
     private static BranchId commitWithoutPhaseTwo() throws Exception {
@@ -278,6 +367,24 @@ class InitiatorOutageIT {
                 .properties(DatabaseServer.isPostgres() ? Map.of("spring.datasource.username", "postgres") : Map.of())
                 .properties(properties)
                 .run();
+    }
+
+    private record StoredXid(BranchId branch) implements Xid {
+
+        @Override
+        public int getFormatId() {
+            return 0x6473_6c6b;
+        }
+
+        @Override
+        public byte[] getGlobalTransactionId() {
+            return branch.transaction().toString().getBytes(StandardCharsets.US_ASCII);
+        }
+
+        @Override
+        public byte[] getBranchQualifier() {
+            return (branch.branch() + "/" + branch.participant()).getBytes(StandardCharsets.US_ASCII);
+        }
     }
 
     @EnableAutoConfiguration(

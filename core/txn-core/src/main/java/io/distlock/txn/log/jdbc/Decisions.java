@@ -7,6 +7,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.log.DecisionCodec;
 import io.distlock.txn.log.jdbc.Standing.OwnerState;
 import io.distlock.txn.spi.CommitResult;
+import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Resolution;
@@ -143,8 +144,8 @@ final class Decisions {
         }
     }
 
-    private static DecisionLogException ofAnotherCopy(DecisionRecord record, LogDatabase database) {
-        return new DecisionLogException(
+    private static CopiedLogException ofAnotherCopy(DecisionRecord record, LogDatabase database) {
+        return new CopiedLogException(
                 ("Transaction %s began in a copy of this log outside the database '%s'. If another environment shares the database"
                                 + " server, leave its branches to it. If the log was moved to this database, complete them with logLost")
                         .formatted(record.transaction(), database.name()));
