@@ -31,15 +31,22 @@ groups:
             {{ $labels.instance }} cannot acquire locks. Check the distlock health indicator and the servers of the store. No
             restart or cleanup is needed after they recover.
 
+      # Except on PostgreSQL, a restart resets the age of an XA branch. The range keeps the alert firing across a restart,
+      # and the second condition (above 10 s for a total of 90 s) covers a service that keeps restarting.
       - alert: DistlockBranchInDoubt
-        expr: distlock_transaction_in_doubt_age_seconds > 60
+        expr: |
+          max_over_time(distlock_transaction_in_doubt_age_seconds[5m]) > 60
+          or (
+            max_over_time(distlock_transaction_in_doubt_age_seconds[5m])
+            and count_over_time((distlock_transaction_in_doubt_age_seconds > 10)[5m:15s]) >= 6
+          )
         labels:
           severity: critical
         annotations:
-          summary: 'A branch has been in doubt for {{ $value | humanizeDuration }}'
+          summary: 'A branch has been in doubt for at least {{ $value | humanizeDuration }}'
           description: >-
-            Its resources on {{ $labels.instance }} remain locked. GET /actuator/transactions names the participant and its
-            last error. Restore the unavailable component; recovery then completes the branch.
+            Its resources on {{ $labels.instance }} remain locked. GET /actuator/transactions names the participant or
+            service that it waits for. Restore that component; recovery then completes the branch.
 
       - alert: DistlockHeuristicOutcome
         expr: |

@@ -57,7 +57,7 @@ tests:
     interval: 30s
     input_series:
       - series: distlock_transaction_in_doubt_age_seconds{instance="a", log="jdbc"}
-        values: 0 30 60 90 0
+        values: 0 30 60 90 0x20
     promql_expr_test:
       - expr: count(ALERTS{alertname="DistlockBranchInDoubt", alertstate="firing"})
         eval_time: 60s
@@ -65,7 +65,32 @@ tests:
         eval_time: 90s
         exp_samples: [{value: 1}]
       - expr: count(ALERTS{alertname="DistlockBranchInDoubt", alertstate="firing"})
-        eval_time: 120s
+        eval_time: 7m
+
+  - name: a restart that resets the age does not end the alert
+    interval: 30s
+    input_series:
+      - series: distlock_transaction_in_doubt_age_seconds{instance="a", log="jdbc"}
+        values: 0 30 60 90 stale _ 0 30 60 90
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockBranchInDoubt", alertstate="firing"})
+        eval_time: 150s
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="DistlockBranchInDoubt", alertstate="firing"})
+        eval_time: 210s
+        exp_samples: [{value: 1}]
+
+  - name: a branch of a service that restarts every minute is an alert, and short waits under load are not
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_in_doubt_age_seconds{instance="restarting", log="jdbc"}
+        values: 0 15 30 stale 0 15 30 stale 0 15 30 stale 0 15 30 stale
+      - series: distlock_transaction_in_doubt_age_seconds{instance="busy", log="jdbc"}
+        values: 2 2 2 15 30 45 2x10
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="DistlockBranchInDoubt", alertstate="firing"})
+        eval_time: 210s
+        exp_samples: [{labels: '{instance="restarting"}', value: 1}]
 
   - name: a heuristic outcome is an alert for a day, also after the end of its process
     interval: 10m
