@@ -115,18 +115,17 @@ class GrpcCommandsIT {
     @Test
     void rejectedCommandsPassTheInterceptorsThatAddCredentials() {
         Gate gate = new Gate(new ConcurrentLinkedQueue<>(List.of(Status.UNAUTHENTICATED)));
-        stock().withBean(Gate.class, () -> gate)
-                .run(stock -> order(stock).run(order -> {
-                    assertCommandArrives(order);
-                    assertCommandArrives(order);
-                    assertThat(intercepted).filteredOn("global client"::equals).hasSize(2);
+        stock().withBean(Gate.class, () -> gate).run(stock -> order(stock).run(order -> {
+            assertCommandArrives(order);
+            assertCommandArrives(order);
+            assertThat(intercepted).filteredOn("global client"::equals).hasSize(2);
 
-                    intercepted.clear();
-                    gate.rejections().add(Status.PERMISSION_DENIED);
-                    assertCommandArrives(order);
-                    assertCommandArrives(order);
-                    assertThat(intercepted).filteredOn("global client"::equals).hasSize(1);
-                }));
+            intercepted.clear();
+            gate.rejections().add(Status.PERMISSION_DENIED);
+            assertCommandArrives(order);
+            assertCommandArrives(order);
+            assertThat(intercepted).filteredOn("global client"::equals).hasSize(1);
+        }));
     }
 
     @Test

@@ -180,7 +180,17 @@ record TransactionView(
 
     static TransactionView of(String log, DecisionRecord record) {
         return new TransactionView(
-                        record.transaction().toString(), log, null, "decided", null, null, List.of(), null, null, null, null)
+                        record.transaction().toString(),
+                        log,
+                        null,
+                        "decided",
+                        null,
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        null)
                 .with(record);
     }
 
@@ -230,8 +240,7 @@ record TransactionView(
     static TransactionView of(String log, PendingMessages.Pending messages) {
         String id = messages.branch().transaction().toString();
         Duration age = messages.age().truncatedTo(ChronoUnit.MILLIS);
-        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null)
-                .with(messages);
+        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null).with(messages);
     }
 
     /** With a branch that has committed, but whose messages the broker does not have yet. */

@@ -49,9 +49,8 @@ public final class GrpcBranchAutoConfiguration {
                 .bind("spring.grpc.client.channel", Bindable.mapOf(String.class, Object.class))
                 .orElseGet(Map::of)
                 .keySet();
-        return new GrpcCommandSender(
-                names,
-                name -> CommandChannel.create(channels.getObject(), name).with(new PlainTextDetector(name, warning)));
+        return new GrpcCommandSender(names, name -> CommandChannel.create(channels.getObject(), name)
+                .with(new PlainTextDetector(name, warning)));
     }
 
     /** Only beside the application's own services: a service bean makes Spring Boot start a gRPC server. */

@@ -71,7 +71,8 @@ final class TransactionsHealthIndicator extends AbstractHealthIndicator {
 
     private static List<String> awaitedServices(RunningEngine engine, RecoveryReport recovery) {
         return recovery.inDoubt().stream()
-                .flatMap(doubt -> engine.recovery().missingDecision(doubt.branch().transaction()).stream())
+                .flatMap(doubt ->
+                        engine.recovery().missingDecision(doubt.branch().transaction()).stream())
                 .flatMap(missing -> missing.service().stream())
                 .distinct()
                 .sorted()

@@ -67,9 +67,10 @@ public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
             logger.warn("%s They also ignore the settings of their target. Declare the bean's type as %s<?>."
                     .formatted(problem, api.getSimpleName()));
         } else if (!obeysSettings) {
-            logger.warn(("%s Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and"
-                            + " that no customizer enables redirects.")
-                    .formatted(problem, api.getSimpleName()));
+            logger.warn(
+                    ("%s Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and"
+                                    + " that no customizer enables redirects.")
+                            .formatted(problem, api.getSimpleName()));
         }
     }
 

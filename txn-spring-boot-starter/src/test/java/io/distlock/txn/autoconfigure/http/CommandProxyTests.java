@@ -48,8 +48,8 @@ class CommandProxyTests {
         ProxySelector.setDefault(ProxySelector.of(proxy.getAddress()));
         URI url = URI.create("http://127.0.0.1:" + unreachable.getLocalPort());
         orders = new HttpOrders(
-                new HttpTargets(List.of(
-                        new HttpTarget("stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.empty(), false))),
+                new HttpTargets(List.of(new HttpTarget(
+                        "stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.empty(), false))),
                 clients,
                 () -> (target, base) -> {
                     lookups.incrementAndGet();

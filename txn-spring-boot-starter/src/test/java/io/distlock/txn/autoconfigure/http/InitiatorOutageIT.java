@@ -217,7 +217,9 @@ class InitiatorOutageIT {
 
             eventually(() -> assertThat(show(stock, branch)).contains("began in a copy"));
             eventually(() -> assertThat(show(moved, own)).contains("waitingFor", "outside the database 'moved_db'"));
-            assertThat(log.getAll()).contains("Declined another service's request").doesNotContain("Cannot serve");
+            assertThat(log.getAll())
+                    .contains("Declined another service's request")
+                    .doesNotContain("Cannot serve");
             assertThat(force(stock, branch, "ABORT")).contains("completed-without-log");
             assertThat(force(moved, own, "ABORT")).contains("completed-without-log");
         }
@@ -225,7 +227,8 @@ class InitiatorOutageIT {
 
     private static void prepareInMovedDatabase(BranchId branch) throws Exception {
         jdbc("moved_db").sql("CREATE TABLE entry (amount INT)").update();
-        XAConnection session = DatabaseUrl.xaDataSource(server.jdbcUrl("moved_db")).getXAConnection();
+        XAConnection session =
+                DatabaseUrl.xaDataSource(server.jdbcUrl("moved_db")).getXAConnection();
         try {
             Connection connection = session.getConnection();
             Xid xid = new StoredXid(branch);
@@ -267,7 +270,8 @@ class InitiatorOutageIT {
     }
 
     private static BranchId preparedBranch() {
-        return engine(stock).calls()
+        return engine(stock)
+                .calls()
                 .inDoubt("stock:dataSource", 1)
                 .toCompletableFuture()
                 .join()

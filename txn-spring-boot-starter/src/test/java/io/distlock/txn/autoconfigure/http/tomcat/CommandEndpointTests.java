@@ -68,7 +68,8 @@ class CommandEndpointTests {
     void asyncRequestCompletesWhileItsConnectionIsProcessed() throws Exception {
         CompletableFuture<Integer> response = get("/async");
         AsyncContext async = await(started);
-        SocketWrapperBase<NioChannel> socket = endpoint.getConnections().iterator().next();
+        SocketWrapperBase<NioChannel> socket =
+                endpoint.getConnections().iterator().next();
         CompletableFuture<Integer> blocking = get("/block");
         await(blocked);
 
@@ -91,7 +92,8 @@ class CommandEndpointTests {
     void commandDoesNotWaitForEventsOfALongRequest() throws Exception {
         CompletableFuture<Integer> blocking = get("/block");
         await(blocked);
-        SocketWrapperBase<NioChannel> socket = endpoint.getConnections().iterator().next();
+        SocketWrapperBase<NioChannel> socket =
+                endpoint.getConnections().iterator().next();
 
         // The poller sends such events for non-blocking reads. There is one for each classifier.
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
