@@ -8,6 +8,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.Socket;
@@ -35,8 +36,8 @@ class CommandProxyTests {
 
     @BeforeEach
     void start() throws Exception {
-        unreachable.bind(new InetSocketAddress("127.0.0.1", 0));
-        proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        unreachable.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext("/", exchange -> {
             if (forwards.get()) {
                 exchange.getResponseHeaders().add(RemoteHeaders.OUTCOME, "committed");

@@ -9,6 +9,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.remote.RemoteHeaders;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -184,7 +185,7 @@ class SaturatedServerIT {
 
     /** Sends a command and another request at once on one connection, and returns all that the server responds. */
     private String pipelineAfterCommand(String contextPath) throws Exception {
-        try (Socket socket = new Socket("127.0.0.1", port())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             socket.setSoTimeout((int) TestTimeout.LIMIT.toMillis());
             String requests = "POST " + contextPath + ROLLBACK + " HTTP/1.1\r\nHost: shop\r\n"
                     + RemoteHeaders.COMMAND + ": " + Signer.command("shop", now(), "POST " + ROLLBACK) + "\r\n\r\n"
