@@ -64,10 +64,11 @@ final class HttpOrders implements RemoteCalls {
         try {
             return sendDirectly(target, base, order, headers);
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            if (proxyFirst) {
+            Optional<Answer> fallback = proxyFirst ? Optional.empty() : sendThroughProxy(target, base, order, headers);
+            if (fallback.isEmpty()) {
                 throw e;
             }
-            return sendThroughProxy(target, base, order, headers).orElseThrow(() -> e);
+            return fallback.get();
         }
     }
 
