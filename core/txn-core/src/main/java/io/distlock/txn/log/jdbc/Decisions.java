@@ -131,8 +131,8 @@ final class Decisions {
     Resolution abort(Connection connection, DecisionRecord record) throws SQLException {
         LogDatabase database = source.database(connection);
         if (database.isOfAnotherCopy(record.transaction().incarnation())) {
-            return new Resolution.Recorded(
-                    read(connection, record.transaction()).orElseThrow(() -> ofAnotherCopy(record, database)));
+            Standing standing = standing(connection, record.transaction());
+            return new Resolution.Recorded(standing.decision().orElseThrow(() -> ofAnotherCopy(record, database)));
         }
         try {
             return tryToAbort(connection, record);
