@@ -14,6 +14,8 @@
 
   <properties>
     <automatic.module.name>io.distlock.samples.microservices</automatic.module.name>
+    <!-- each test starts several services; together they starve a small machine until database logins time out -->
+    <it.fork-count>1</it.fork-count>
   </properties>
 
   <dependencyManagement>
