@@ -160,9 +160,9 @@ class InitiatorOutageIT {
     void responseSaysThatAForcedOutcomeWasNotStored() {
         BranchId branch = leaveUndecided();
 
-        String response = force(sibling, branch, "ABORT");
-
-        assertThat(response).contains("completed-without-log", "was not stored", "distlock_txn_branch");
+        // MariaDB keeps the branch on the other instance's connection at first, and the response asks for a retry.
+        eventually(() -> assertThat(force(sibling, branch, "ABORT"))
+                .contains("completed-without-log", "was not stored", "distlock_txn_branch"));
     }
 
     @Test
