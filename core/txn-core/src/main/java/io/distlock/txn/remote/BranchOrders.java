@@ -110,9 +110,17 @@ final class BranchOrders {
                         command.branch(),
                         branches ->
                                 all(branches, branch -> ended(calls.rollback(branch), HeuristicOutcome.ROLLED_BACK)))
-                .thenApply(done -> working
-                        ? BranchOutcome.UNFINISHED
-                        : outcome(done.results(), ofUnknownParticipants(command, done.found())));
+                .thenApply(done -> working ? BranchOutcome.UNFINISHED : afterRollback(command, done));
+    }
+
+    /** The log has no ABORT, so a branch in a store that this instance lacks would keep its locks until its deadline. */
+    private BranchOutcome afterRollback(BranchCommand command, Visit<HeuristicOutcome> done) {
+        BranchOutcome visible = outcome(done.results(), ofUnknownParticipants(command, done.found()));
+        boolean seesAllStores = incomingCalls.hasVoted(command.transaction(), command.branch())
+                || BranchNumber.storesIn(command.branch())
+                        .map(fingerprint -> Stores.of(calls).include(fingerprint))
+                        .orElse(true);
+        return visible == BranchOutcome.ROLLED_BACK && !seesAllStores ? BranchOutcome.UNFINISHED : visible;
     }
 
     private CompletionStage<BranchOutcome> status(BranchCommand command) {

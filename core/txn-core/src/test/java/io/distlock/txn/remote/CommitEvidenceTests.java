@@ -6,6 +6,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.FakeParticipant;
 import io.distlock.txn.remote.BranchCommand.Kind;
 import io.distlock.txn.spi.DecisionRecord;
@@ -55,6 +56,17 @@ class CommitEvidenceTests {
 
         nanos.addAndGet(CommitEvidence.HAZARD_AFTER.toNanos());
         assertThat(evidence.outcome(commit, true)).isEqualTo(BranchOutcome.HAZARD);
+    }
+
+    @Test
+    void rollbackIsAcknowledgedOnlyByAnInstanceWithTheStoresOfTheDelivery() {
+        BranchCalls former = services.calls(services.stock);
+        BranchCalls extended = services.calls(services.stock, new FakeParticipant("added"));
+        String delivery = BranchNumber.withStores("1.7", Stores.of(extended).fingerprint());
+
+        assertThat(rollBack(former, delivery)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(rollBack(extended, delivery)).isEqualTo(BranchOutcome.ROLLED_BACK);
+        assertThat(rollBack(former, "1.7")).isEqualTo(BranchOutcome.ROLLED_BACK);
     }
 
     @Test
@@ -137,6 +149,12 @@ class CommitEvidenceTests {
         assertThat(call("9", nonce).hasRoomForStores()).isFalse();
         assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores())
                 .isTrue();
+    }
+
+    private BranchOutcome rollBack(BranchCalls instance, String branch) {
+        BranchOrders orders = new BranchOrders(instance, new IncomingCalls(RemoteOptions.of("inventory")), nanos::get);
+        return Services.await(orders.carryOut(
+                new BranchCommand(Kind.ROLLBACK, TRANSACTION, branch, "inventory", Instant.EPOCH, "0".repeat(22))));
     }
 
     private static CallContext call(String branch, String nonce) {
