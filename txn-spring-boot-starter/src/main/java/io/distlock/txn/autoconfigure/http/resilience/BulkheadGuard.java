@@ -3,11 +3,18 @@ package io.distlock.txn.autoconfigure.http.resilience;
 import io.distlock.txn.autoconfigure.http.CallGuard;
 import io.distlock.txn.remote.RemoteCallException;
 import io.github.resilience4j.bulkhead.Bulkhead;
+import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 
-/** Sends no more calls to a service at once than the bulkhead {@code distlock-txn-http-<target>} lets pass. Thread-safe. */
+/**
+ * Limits the concurrent calls to a service with the bulkhead {@code distlock-txn-http-<target>}, if the application has configured that
+ * bulkhead or the registry's default. Resilience4j's starter creates a registry unasked, whose built-in limit would fail transactions.
+ * Thread-safe.
+ */
 final class BulkheadGuard implements CallGuard {
+
+    private static final BulkheadConfig BUILT_IN = BulkheadConfig.ofDefaults();
 
     private final BulkheadRegistry registry;
 
@@ -17,7 +24,11 @@ final class BulkheadGuard implements CallGuard {
 
     @Override
     public Permit enter(String target) {
-        Bulkhead bulkhead = registry.bulkhead("distlock-txn-http-" + target);
+        String name = "distlock-txn-http-" + target;
+        if (registry.find(name).isEmpty() && isBuiltIn(registry.getDefaultConfig())) {
+            return new Unlimited();
+        }
+        Bulkhead bulkhead = registry.bulkhead(name);
         try {
             bulkhead.acquirePermission();
         } catch (BulkheadFullException e) {
@@ -27,6 +38,23 @@ final class BulkheadGuard implements CallGuard {
             throw refused;
         }
         return new BulkheadPermit(bulkhead);
+    }
+
+    private static boolean isBuiltIn(BulkheadConfig config) {
+        return config.getMaxConcurrentCalls() == BUILT_IN.getMaxConcurrentCalls()
+                && config.getMaxWaitDuration().equals(BUILT_IN.getMaxWaitDuration());
+    }
+
+    private record Unlimited() implements Permit {
+
+        @Override
+        public void answered() {}
+
+        @Override
+        public void failed(Throwable cause) {}
+
+        @Override
+        public void unused() {}
     }
 
     private record BulkheadPermit(Bulkhead bulkhead) implements Permit {
