@@ -11,4 +11,11 @@ public interface CachedAddresses extends TargetAddresses {
      * @param base as configured
      */
     void unreachable(URI base, URI address);
+
+    /**
+     * Reports that an instance did not complete a request. The one that can may have registered since the last lookup. Does not block.
+     *
+     * @param base as configured
+     */
+    void unfinished(URI base);
 }

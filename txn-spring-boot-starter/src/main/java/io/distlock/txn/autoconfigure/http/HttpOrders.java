@@ -26,6 +26,7 @@ final class HttpOrders implements RemoteCalls {
 
     private static final Log logger = LogFactory.getLog(HttpOrders.class);
     private static final int UNAUTHORIZED = 401;
+    private static final int UNAVAILABLE = 503;
 
     private final Set<String> behindProxy = ConcurrentHashMap.newKeySet();
     private final HttpTargets targets;
@@ -50,7 +51,11 @@ final class HttpOrders implements RemoteCalls {
     @Override
     public Answer send(String target, Order order) throws Exception {
         HttpTarget to = targets.named(target);
-        return tracing.trace(to, order, headers -> send(to, order, headers));
+        Answer answer = tracing.trace(to, order, headers -> send(to, order, headers));
+        if (answer.status() == UNAVAILABLE && addresses.get() instanceof CachedAddresses cached) {
+            cached.unfinished(to.base());
+        }
+        return answer;
     }
 
     /** Calls use the JVM's proxy, so a branch can be prepared in a service that accepts no direct connection. */

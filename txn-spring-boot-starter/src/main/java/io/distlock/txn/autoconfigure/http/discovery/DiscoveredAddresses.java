@@ -28,6 +28,11 @@ final class DiscoveredAddresses implements CachedAddresses {
                         known.unreachable(instance -> address(instance, base).equals(address)));
     }
 
+    @Override
+    public void unfinished(URI base) {
+        registry.instancesOf(base).ifPresent(KnownInstances::refreshEarly);
+    }
+
     /** Never without TLS if it was asked for. */
     private static URI address(ServiceInstance instance, URI base) {
         String scheme = instance.isSecure() ? "https" : base.getScheme();

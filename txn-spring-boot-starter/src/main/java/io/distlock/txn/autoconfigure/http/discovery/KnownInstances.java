@@ -108,12 +108,17 @@ final class KnownInstances {
         }
     }
 
-    private synchronized void demandLookup() {
+    /** Starts a lookup unless a command has caused one recently. Does not wait for it. */
+    synchronized void refreshEarly() {
         long now = nanoTime.getAsLong();
         if (now - nextDemandNanos >= 0) {
             nextDemandNanos = now + DEMAND_INTERVAL.toNanos();
             refresh();
         }
+    }
+
+    private synchronized void demandLookup() {
+        refreshEarly();
         try {
             while (lookups > 0 && waitUntilNanos - nanoTime.getAsLong() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, waitUntilNanos - nanoTime.getAsLong());

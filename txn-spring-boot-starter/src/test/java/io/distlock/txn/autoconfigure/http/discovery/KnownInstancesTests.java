@@ -44,6 +44,18 @@ class KnownInstancesTests {
     }
 
     @Test
+    void unfinishedCommandsCauseOneLookupPerSecond() {
+        known.refresh();
+        registry = () -> List.of(FIRST, SECOND);
+
+        known.refreshEarly();
+        known.refreshEarly();
+
+        assertThat(known.all()).containsExactly(FIRST, SECOND);
+        assertThat(lookups).isEqualTo(2);
+    }
+
+    @Test
     void lookupThatHangsIsReplaced() {
         known.refresh();
         hanging = true;
