@@ -2,7 +2,6 @@ package io.distlock.microservices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
@@ -18,21 +17,17 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -40,7 +35,10 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** A call reaches one instance of a service, and its COMMIT an instance with another configuration, as during a deployment. */
+/**
+ * A call reaches one instance of a service, and its COMMIT an instance with another database or resource name. {@link OperationsIT} covers
+ * an added data source and another role.
+ */
 @Tag("database")
 class DifferingInstancesIT {
 
@@ -57,7 +55,7 @@ class DifferingInstancesIT {
     @BeforeAll
     static void start() {
         cluster = new Cluster();
-        for (String database : List.of("stock", "ledger", "green")) {
+        for (String database : List.of("stock", "green")) {
             cluster.jdbc(database).sql("CREATE TABLE calls (id VARCHAR(80))").update();
         }
         former = startStock(NEVER_ASKS_THE_LOG);
@@ -75,16 +73,6 @@ class DifferingInstancesIT {
     }
 
     @Test
-    void instanceWithoutTheAddedDataSourceDoesNotAcknowledge() throws Exception {
-        try (ConfigurableApplicationContext added = startStock(NEVER_ASKS_THE_LOG, "ledger=" + cluster.url("ledger"))) {
-            assertOnlyCompletedBy(added, former);
-        }
-
-        assertThat(rows("stock")).isOne();
-        assertThat(rows("ledger")).isOne();
-    }
-
-    @Test
     void instanceOnAnotherDatabaseDoesNotAcknowledge() throws Exception {
         try (ConfigurableApplicationContext green = startStock(
                 NEVER_ASKS_THE_LOG, "stock=" + cluster.url("green"), "distlock.txn.xa.resource-prefix=green")) {
@@ -95,20 +83,6 @@ class DifferingInstancesIT {
     }
 
     @Test
-    void instanceWithTheSameDataSourcesAcknowledges() throws Exception {
-        String ledger = "ledger=" + cluster.url("ledger");
-        try (ConfigurableApplicationContext first = startStock(NEVER_ASKS_THE_LOG, ledger);
-                ConfigurableApplicationContext second = startStock(NEVER_ASKS_THE_LOG, ledger)) {
-            order(first, second);
-
-            awaitDecisionCollected();
-        }
-
-        assertThat(rows("stock")).isOne();
-        assertThat(rows("ledger")).isOne();
-    }
-
-    @Test
     void instanceWithARenamedDataSourceDoesNotAcknowledge() throws Exception {
         try (ConfigurableApplicationContext renamed =
                 startStock(NEVER_ASKS_THE_LOG, "distlock.txn.xa.resource-prefix=renamed")) {
@@ -116,20 +90,6 @@ class DifferingInstancesIT {
         }
 
         assertThat(rows("stock")).isOne();
-    }
-
-    /** PostgreSQL lets only the preparing role complete a branch. MySQL has no such restriction. */
-    @Test
-    void stoppingInstanceCompletesTheBranchesOfItsRole() throws Exception {
-        try (ConfigurableApplicationContext successor = startStock(NEVER_ASKS_THE_LOG, asRole("beta"))) {
-            try (ConfigurableApplicationContext stopping = startStock(
-                    asRole("alpha"), "distlock.txn.recovery.interval=100ms", "distlock.txn.recovery.look-after=2s")) {
-                order(stopping, successor);
-            }
-
-            assertThat(rows("stock")).isOne();
-            commandsGoTo = Cluster.address(former);
-        }
     }
 
     private void assertOnlyCompletedBy(ConfigurableApplicationContext called, ConfigurableApplicationContext other)
@@ -198,19 +158,6 @@ class DifferingInstancesIT {
                 .single();
     }
 
-    /** Creates the role, and returns the property that selects it. */
-    private static String asRole(String role) {
-        if (!DatabaseServer.isDefault()) {
-            return "role=";
-        }
-        cluster.jdbc("stock").sql("CREATE ROLE " + role + " LOGIN").update();
-        cluster.jdbc("stock").sql("GRANT ALL ON SCHEMA public TO " + role).update();
-        cluster.jdbc("stock")
-                .sql("GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role)
-                .update();
-        return "role=" + role;
-    }
-
     private static ConfigurableApplicationContext startStock(String... properties) {
         return cluster.start(
                 "stock",
@@ -233,22 +180,8 @@ class DifferingInstancesIT {
     static class Stock {
 
         @Bean
-        @Primary
-        DataSource dataSource(
-                XADataSourceWrapper wrapper,
-                @Value("${stock:${spring.datasource.url}}") String url,
-                @Value("${role:}") String role)
+        DataSource dataSource(XADataSourceWrapper wrapper, @Value("${stock:${spring.datasource.url}}") String url)
                 throws Exception {
-            XADataSource database = DatabaseUrl.xaDataSource(url);
-            if (!role.isEmpty()) {
-                new BeanWrapperImpl(database).setPropertyValue("user", role);
-            }
-            return wrapper.wrapDataSource(database);
-        }
-
-        @Bean
-        @ConditionalOnProperty("ledger")
-        DataSource ledger(XADataSourceWrapper wrapper, @Value("${ledger}") String url) throws Exception {
             return wrapper.wrapDataSource(DatabaseUrl.xaDataSource(url));
         }
     }
@@ -256,19 +189,16 @@ class DifferingInstancesIT {
     @RestController
     static class Calls {
 
-        private final List<DataSource> databases;
+        private final JdbcClient jdbc;
 
-        Calls(List<DataSource> databases) {
-            this.databases = databases;
+        Calls(JdbcClient jdbc) {
+            this.jdbc = jdbc;
         }
 
         @PostMapping("/calls/{id}")
         @Transactional
         public void record(@PathVariable String id) {
-            databases.forEach(database -> JdbcClient.create(database)
-                    .sql("INSERT INTO calls VALUES (?)")
-                    .param(id)
-                    .update());
+            jdbc.sql("INSERT INTO calls VALUES (?)").param(id).update();
         }
     }
 }
