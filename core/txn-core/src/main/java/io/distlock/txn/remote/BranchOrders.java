@@ -74,7 +74,20 @@ final class BranchOrders {
                     rollBackOtherDeliveries(delivery, branches);
                     return all(directlyBelow(command, branches), this::commit);
                 })
+                .thenCompose(done -> done.found().branches().stream().allMatch(branch -> branch.isBelow(delivery))
+                        ? CompletableFuture.completedFuture(done)
+                        : commitHidden(command, done))
                 .thenApply(done -> afterCommit(command, done));
+    }
+
+    /** An XA database looks for forced outcomes only if it finds no prepared branch, so another delivery can hide them. */
+    private CompletionStage<Visit<HeuristicOutcome>> commitHidden(BranchCommand command, Visit<HeuristicOutcome> first) {
+        return below(command, command.branch(), branches -> {
+                    List<BranchId> hidden = new ArrayList<>(directlyBelow(command, branches));
+                    hidden.removeAll(first.found().branches());
+                    return all(hidden, this::commit);
+                })
+                .thenApply(second -> merge(List.of(first, second)));
     }
 
     private BranchOutcome afterCommit(BranchCommand command, Visit<HeuristicOutcome> done) {

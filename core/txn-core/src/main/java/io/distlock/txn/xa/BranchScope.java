@@ -12,6 +12,8 @@ import java.sql.Statement;
  */
 final class BranchScope {
 
+    private static final int MYSQL_UNKNOWN_VARIABLE = 1193;
+
     private BranchScope() {}
 
     static String of(Connection connection) throws SQLException {
@@ -28,6 +30,28 @@ final class BranchScope {
                 throw e;
             }
             return String.valueOf(connection.getCatalog());
+        }
+    }
+
+    /** Whether the server is a read-only replica. It has the identity of its primary, but may not list what is prepared there. */
+    static boolean isReplica(Connection connection) throws SQLException {
+        return switch (connection.getMetaData().getDatabaseProductName()) {
+            case "PostgreSQL" -> isTrue(connection, "SELECT pg_is_in_recovery()");
+            case "MySQL", "MariaDB" -> // as text, because newer versions of MariaDB have named values
+                isTrue(connection, "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only");
+            default -> false;
+        };
+    }
+
+    private static boolean isTrue(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            return row.next() && row.getBoolean(1);
+        } catch (SQLException e) {
+            if (!isUnavailableFunction(e) && e.getErrorCode() != MYSQL_UNKNOWN_VARIABLE) {
+                throw e;
+            }
+            return false;
         }
     }
 

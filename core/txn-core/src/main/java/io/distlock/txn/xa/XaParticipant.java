@@ -443,7 +443,11 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         Predicate<BranchId> isBelow = one -> one.transaction().equals(transaction) && one.isBelow(branch);
         Set<BranchId> ours = new LinkedHashSet<>();
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
-        for (Xid listed : sessions.call(XaScan::list)) {
+        List<Xid> prepared = sessions.inSession(session -> {
+            sessions.checkForReplica(session); // the store identity decides what an empty listing proves
+            return XaScan.list(session.resource());
+        });
+        for (Xid listed : prepared) {
             BranchXid.read(listed)
                     .ifPresent(xid -> xid.branchOf(name).ifPresentOrElse(ours::add, () -> xid.branchOfAnyParticipant()
                             .filter(isBelow)
@@ -457,7 +461,10 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         return new BranchesBelow(List.copyOf(ours), false, others);
     }
 
-    /** {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. */
+    /**
+     * {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. A replica differs from its
+     * primary.
+     */
     @Override
     public Optional<String> storeIdentity() {
         return Optional.of(name + "@" + sessions.scope());

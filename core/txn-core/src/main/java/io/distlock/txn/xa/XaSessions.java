@@ -30,6 +30,7 @@ final class XaSessions implements AutoCloseable {
     private final Map<BranchId, Ending> endings = new ConcurrentHashMap<>();
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
     private volatile String scope = "";
+    private volatile boolean replica;
     private volatile boolean closed;
 
     XaSessions(String name, XaSource source, XaOptions options, LongSupplier nanoTime) {
@@ -162,9 +163,19 @@ final class XaSessions implements AutoCloseable {
         old.stream().filter(idle::remove).forEach(each -> close(each.session()));
     }
 
-    /** Returns the {@link BranchScope} of the newest session; empty before the first one, and for resources other than databases. */
+    /**
+     * Returns the {@link BranchScope} of the newest session, and whether the server was a replica at the last check. Empty before the first
+     * session, and for resources other than databases.
+     */
     String scope() {
-        return scope;
+        return replica ? scope + " (replica)" : scope;
+    }
+
+    /** Updates {@link #scope}, because a promotion or demotion need not end a session. */
+    void checkForReplica(XaSource.Session session) throws SQLException {
+        if (session instanceof XaSource.JdbcSession jdbc) {
+            replica = BranchScope.isReplica(jdbc.connection());
+        }
     }
 
     int open() {
@@ -189,6 +200,7 @@ final class XaSessions implements AutoCloseable {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 scope = BranchScope.of(jdbc.connection());
             }
+            checkForReplica(session);
             return session;
         } catch (SQLException | RuntimeException e) {
             close(session);
