@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Limits the reads that wait for one store while it is slow, typically because its connection pool is exhausted. A store is slow from the
- * first read that exceeds {@link #SLOW_FROM} until the next one that does not. A few reads always wait, so a store that stays slow is still read.
+ * first read that exceeds {@link #SLOW_FROM} until the next one that does not. One read always waits, so a store that stays slow is still read.
  *
  * <p>Thread-safe. A race between a fast and a slow read is corrected by the next read.
  */
@@ -22,12 +22,12 @@ final class SlowStoreLimit {
     /** Well below the lock wait of the calls that queue for a row. */
     private static final Duration SLOW_FROM = Duration.ofMillis(500);
 
-    /** Each occupies a thread of the command's sender, which has 32 by default for all instances of this service. */
-    private static final int WAITING_MAX = 4;
-
     private final String participant;
     private final ScheduledExecutorService timer;
-    private final Semaphore permits = new Semaphore(WAITING_MAX);
+
+    /** A read that waits occupies a thread of the command's sender, which has 32 by default for all instances of this service. */
+    private final Semaphore permits = new Semaphore(1);
+
     private volatile boolean slow;
 
     /** @param participant any participant of the store, for messages */
@@ -80,7 +80,7 @@ final class SlowStoreLimit {
     }
 
     private TimeoutException tooSlow() {
-        return new TimeoutException("The store of participant '%s' is slow, and %d commands are already waiting for it"
-                .formatted(participant, WAITING_MAX));
+        return new TimeoutException(
+                "The store of participant '%s' is slow, and a command is already waiting for it".formatted(participant));
     }
 }

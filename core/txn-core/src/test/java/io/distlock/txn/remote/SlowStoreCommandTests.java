@@ -1,5 +1,8 @@
 package io.distlock.txn.remote;
 
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,8 +28,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowStoreCommandTests {
 
     private static final int COMMANDS = 12;
-    private static final int WAITING_MAX = 4;
+    private static final int WAITING_MAX = 1;
+    private static final int INSTANCES = 16;
+    private static final int SENDER_THREADS = 32;
 
+    private final ExecutorService sender = Executors.newFixedThreadPool(SENDER_THREADS);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Boolean> connection = new CompletableFuture<>();
@@ -42,6 +48,7 @@ class SlowStoreCommandTests {
     @AfterEach
     void close() {
         connection.complete(true);
+        sender.shutdownNow();
         threads.shutdownNow();
         timer.shutdownNow();
     }
@@ -72,8 +79,31 @@ class SlowStoreCommandTests {
         await().atMost(TestTimeout.LIMIT).until(() -> Services.await(send(kind, COMMANDS)) == outcome);
     }
 
+    @Test
+    void manyInstancesLeaveThreadsToTheSender() {
+        bonus.beforeScan(connection::join);
+        List<BranchOrders> instances = Stream.generate(() -> new BranchOrders(
+                        new ParticipantCalls(List.of(stock, bonus), threads, timer, TestTimeout.NEVER),
+                        new IncomingCalls(RemoteOptions.of("inventory")),
+                        () -> 0))
+                .limit(INSTANCES)
+                .toList();
+
+        List<CompletableFuture<BranchOutcome>> responses = IntStream.range(0, 2 * SENDER_THREADS)
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> send(instances.get(i % INSTANCES), Kind.COMMIT, i).join(), sender))
+                .toList();
+
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> responses.stream().filter(Predicate.not(CompletableFuture::isDone)).count() < SENDER_THREADS);
+    }
+
     private CompletableFuture<BranchOutcome> send(Kind kind, int number) {
-        return orders.carryOut(new BranchCommand(
+        return send(orders, kind, number);
+    }
+
+    private CompletableFuture<BranchOutcome> send(BranchOrders instance, Kind kind, int number) {
+        return instance.carryOut(new BranchCommand(
                         kind, branch(number).transaction(), delivery, "inventory", Instant.EPOCH, "0".repeat(32)))
                 .toCompletableFuture();
     }
