@@ -299,7 +299,7 @@ final class ActionRunner {
     private static void warnIfItGoesOn(BranchId branch, Decision decision, int attempt, @Nullable Throwable failure) {
         if (failure != null && RetryPause.isWorthAWarning(attempt)) {
             log.warn(
-                    "Branch {} has not acknowledged {} after {} attempts. The command will be retried, and the branch keeps its locks until then: {}",
+                    "Branch {} has not acknowledged {} after {} attempts. The command will be retried, and the branch may keep its locks until then: {}",
                     branch,
                     decision,
                     attempt,

@@ -34,7 +34,7 @@ public interface BranchCalls {
 
     CompletionStage<Void> rollback(BranchId branch);
 
-    /** As {@link #rollback}, for a participant that may be unavailable. May fail without a call, to keep threads free for others. */
+    /** As {@link #rollback}, for a participant that may be unavailable. May wait or fail without a call, to keep threads free for others. */
     default CompletionStage<Void> rollbackInBackground(BranchId branch) {
         return rollback(branch);
     }

@@ -31,7 +31,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,12 +50,9 @@ public final class ParticipantCalls implements BranchCalls {
 
     private static final Duration PARALLEL_FROM = Duration.ofMillis(2);
 
-    /** For each participant. A service that hangs occupies this many threads, however many calls to it fail. */
-    private static final int BACKGROUND_ROLLBACKS_MAX = 4;
-
     private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>();
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
-    private final Map<String, Semaphore> backgroundRollbacks = new ConcurrentHashMap<>();
+    private final Map<String, BackgroundRollbacks> backgroundRollbacks = new ConcurrentHashMap<>();
     private final ReverseRollbacks reverseRollbacks = new ReverseRollbacks(this::rollbackNow);
     private final Map<String, Store> stores = new HashMap<>();
     private final ExecutorService otherThreads;
@@ -180,14 +176,11 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public CompletionStage<Void> rollbackInBackground(BranchId branch) {
-        Semaphore permits = backgroundRollbacks.computeIfAbsent(
-                branch.participant(), participant -> new Semaphore(BACKGROUND_ROLLBACKS_MAX));
-        if (!permits.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    new RejectedExecutionException("Participant '%s' has not responded to %d earlier rollbacks"
-                            .formatted(branch.participant(), BACKGROUND_ROLLBACKS_MAX)));
-        }
-        return rollback(branch).whenComplete((done, failure) -> permits.release());
+        return backgroundRollbacks
+                .computeIfAbsent(
+                        branch.participant(),
+                        participant -> new BackgroundRollbacks(this::rollback, timer, timeout, System::nanoTime))
+                .request(branch);
     }
 
     private boolean needsReverseOrder(BranchId branch) {

@@ -97,7 +97,7 @@ final class BranchNotifier {
         int count = failures.failed(branch, failure);
         if (RetryPause.isWorthAWarning(count)) {
             log.warn(
-                    "Branch {} has not acknowledged {} after {} attempts of recovery. Recovery keeps retrying, and the branch keeps its locks"
+                    "Branch {} has not acknowledged {} after {} attempts of recovery. Recovery keeps retrying, and the branch may keep its locks"
                             + " until then: {}",
                     branch,
                     decision,

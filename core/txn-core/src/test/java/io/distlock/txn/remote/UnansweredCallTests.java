@@ -1,5 +1,7 @@
 package io.distlock.txn.remote;
 
+import org.awaitility.Awaitility;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
@@ -153,6 +155,37 @@ class UnansweredCallTests {
         assertThat(await(transaction.completion())).isInstanceOf(Outcome.RolledBack.class);
     }
 
+    /** A called service attempts such a rollback only once. */
+    @Test
+    void burstOfRollbacksReachesASlowService() throws Exception {
+        List<CompletableFuture<Void>> rollbacks = requestRollbacks(calls, 2 * THREADS);
+
+        stock.responds.countDown();
+
+        for (CompletableFuture<Void> rollback : rollbacks) {
+            await(rollback);
+        }
+    }
+
+    @Test
+    void queueOfRollbacksHasACapacity() {
+        List<CompletableFuture<Void>> rollbacks = requestRollbacks(calls, 1005);
+
+        assertThat(rollbacks).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
+    }
+
+    @Test
+    void queuedRollbacksEndWhileTheServiceHangs() {
+        ParticipantCalls impatient = new ParticipantCalls(List.of(stock), threads, timer, Duration.ofSeconds(1));
+
+        // Four at a time, these would outlast the test.
+        List<CompletableFuture<Void>> rollbacks = requestRollbacks(impatient, 1000);
+
+        Awaitility.await()
+                .atMost(TestTimeout.LIMIT)
+                .until(() -> rollbacks.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+    }
+
     @Test
     void logDoesNotClaimThatTheCallKeepsLocks() throws Exception {
         for (int i = 0; i < 6; i++) {
@@ -160,18 +193,42 @@ class UnansweredCallTests {
         }
         Transaction transaction = engine.begin(ORDER);
         outgoing.open(transaction, "account").failed(new IOException("Connection refused"));
+
+        assertThat(logOf(transaction, transaction::rollback)).doesNotContain("its locks", "returns to its caller");
+    }
+
+    /** A service that cannot read its TCC table has committed its XA branches, and still does not acknowledge. */
+    @Test
+    void logDoesNotClaimThatAnUnacknowledgedBranchIsStillPrepared() throws Exception {
+        for (int i = 0; i < 6; i++) {
+            account.failing(new IllegalStateException("UNFINISHED"));
+        }
+        Transaction transaction = engine.begin(ORDER);
+        transaction.prepared(transaction.enlist("database"));
+        transaction.prepared(transaction.enlist("http:account"));
+
+        assertThat(logOf(transaction, transaction::commit)).contains("the branch may keep its locks");
+    }
+
+    private String logOf(Transaction transaction, Supplier<Outcome> ending) throws Exception {
         PrintStream before = System.err;
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
-
         System.setErr(new PrintStream(lines, true, StandardCharsets.UTF_8));
         try {
-            end(transaction::rollback);
+            end(ending);
             await(transaction.completion());
         } finally {
             System.setErr(before);
         }
+        return lines.toString(StandardCharsets.UTF_8);
+    }
 
-        assertThat(lines.toString(StandardCharsets.UTF_8)).doesNotContain("keeps its locks", "returns to its caller");
+    private static List<CompletableFuture<Void>> requestRollbacks(ParticipantCalls calls, int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> new TransactionId("00000000000000a1", "00000000000000b2", i))
+                .map(id -> calls.rollbackInBackground(new BranchId(id, "1", "http:stock"))
+                        .toCompletableFuture())
+                .toList();
     }
 
     private Outcome end(Supplier<Outcome> ending) throws Exception {
