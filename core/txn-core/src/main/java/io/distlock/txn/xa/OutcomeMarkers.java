@@ -1,5 +1,10 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.Printable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Set;
+import java.time.Duration;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
@@ -23,6 +28,8 @@ import java.util.regex.Matcher;
  */
 public final class OutcomeMarkers {
 
+    private static final Logger log = LoggerFactory.getLogger(OutcomeMarkers.class);
+
     private static final String TABLE = "distlock_txn_branch";
 
     /** Branch 0 is below no call, so a phase-two command never reads, and waits for, a prepared marker. */
@@ -32,6 +39,15 @@ public final class OutcomeMarkers {
             VALUES (?, '0', ?, 'CONFIRMED', '', %2$s, %2$s)""";
 
     private static final String ROW = " WHERE transaction_id = ? AND branch = '0' AND participant = ?";
+    private static final String ABANDONED =
+            """
+            SELECT transaction_id, participant FROM %s
+            WHERE state = 'CONFIRMED' AND updated_at < %s AND branch = '0' AND participant LIKE 'xa:%%'""";
+
+    /** The default retention of the table's other rows. Until then, another instance may still wait for its marker. */
+    private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
+
+    private static final int ABANDONED_MAX = 1000;
     private static final int TIMEOUT_SECONDS = 5;
 
     private final EnlistingDataSource dataSource;
@@ -39,6 +55,8 @@ public final class OutcomeMarkers {
 
     /** Qualified names, by the location of the calls that use them. */
     private final Map<DatabaseLocation, String> tables = new ConcurrentHashMap<>();
+
+    private final Set<String> cleanedTables = ConcurrentHashMap.newKeySet();
 
     public OutcomeMarkers(EnlistingDataSource dataSource, boolean createsTable) {
         this.dataSource = dataSource;
@@ -105,6 +123,27 @@ public final class OutcomeMarkers {
         }
     }
 
+    /** Deletes by primary key, because a range would wait for the markers of prepared branches on MySQL. */
+    private static int deleteAbandoned(Connection session, String table) throws SQLException {
+        String query = ABANDONED.formatted(table, SqlDialect.of(session).nowPlusMillis());
+        int deleted = 0;
+        try (PreparedStatement select = session.prepareStatement(query);
+                PreparedStatement delete = session.prepareStatement("DELETE FROM " + table + ROW)) {
+            select.setQueryTimeout(TIMEOUT_SECONDS);
+            select.setMaxRows(ABANDONED_MAX);
+            select.setLong(1, -ABANDONED_AFTER.toMillis());
+            delete.setQueryTimeout(TIMEOUT_SECONDS);
+            try (ResultSet row = select.executeQuery()) {
+                while (row.next()) {
+                    delete.setString(1, row.getString(1));
+                    delete.setString(2, row.getString(2));
+                    deleted += delete.executeUpdate();
+                }
+            }
+        }
+        return deleted;
+    }
+
     private static int update(Connection connection, String sql, BranchId call) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             return bind(update, call).executeUpdate();
@@ -156,8 +195,16 @@ public final class OutcomeMarkers {
             });
         }
 
+        /** Deletes the marker and, the first time in each table, the old markers of processes that ended before their calls. */
         public void delete() throws Exception {
             inSession(session -> update(session, "DELETE FROM " + table + ROW, call));
+            if (cleanedTables.add(table)) {
+                try {
+                    inSession(session -> deleteAbandoned(session, table));
+                } catch (SQLException e) {
+                    log.warn("Old outcome markers remain in {} until after the next restart: {}", table, Printable.of(e));
+                }
+            }
         }
     }
 }

@@ -96,6 +96,21 @@ class OutcomeMarkersIT {
     }
 
     @Test
+    void oldMarkersThatACrashLeftAreDeleted() throws Exception {
+        createTable("north");
+        insertIntoNorth("0", "xa:1.1", 8);
+        insertIntoNorth("0", "xa:1.2", 6);
+        insertIntoNorth("0", "forced:00000000:1.3.1", 8);
+        insertIntoNorth("1", "xa:tcc", 8);
+
+        call(new OutcomeMarkers(database.dataSource, false), "north", true).delete();
+
+        assertThat(database.rows("north.distlock_txn_branch WHERE participant = 'xa:1.1'"))
+                .isZero();
+        assertThat(database.rows("north.distlock_txn_branch")).isEqualTo(3);
+    }
+
+    @Test
     void markerThatIsMissingInAnotherDatabaseIsNoRollback() throws Exception {
         createTable("north");
         OutcomeMarkers.Marker marker = call(new OutcomeMarkers(database.dataSource, false), "north", true);
@@ -156,6 +171,14 @@ class OutcomeMarkersIT {
             select(connection, tenant);
             script().run(connection);
         }
+    }
+
+    private static void insertIntoNorth(String branch, String participant, int daysOld) throws SQLException {
+        execute(
+                """
+                INSERT INTO north.distlock_txn_branch (transaction_id, branch, participant, state, created_at, updated_at)
+                VALUES ('crashed', '%s', '%s', 'CONFIRMED', CURRENT_TIMESTAMP, CURRENT_TIMESTAMP - INTERVAL '%d' DAY)"""
+                        .formatted(branch, participant, daysOld));
     }
 
     private static void select(Connection connection, String tenant) throws SQLException {
