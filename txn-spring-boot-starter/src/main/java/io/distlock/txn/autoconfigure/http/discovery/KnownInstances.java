@@ -49,7 +49,9 @@ final class KnownInstances {
 
     private List<ServiceInstance> instances = List.of();
     private Lookup last = Lookup.NONE;
-    private int lookups;
+    private int lookups; // including those that hang and were replaced
+    private long newest;
+    private long newestFinished;
     private long waitUntilNanos;
     private long nextDemandNanos;
     private int turn;
@@ -93,19 +95,24 @@ final class KnownInstances {
 
     /** Starts a lookup unless one is in progress. A lookup that hangs is reported and replaced. */
     synchronized void refresh() {
-        if (lookups > 0) {
+        if (isLookingUp()) {
             if (lookups == LOOKUPS_MAX || nanoTime.getAsLong() - waitUntilNanos < HANGING_AFTER.toNanos()) {
                 return;
             }
             failed(new IllegalStateException("No response within " + HANGING_AFTER.toSeconds() + " s"));
         }
         lookups++;
+        long number = ++newest;
         waitUntilNanos = nanoTime.getAsLong() + (last == Lookup.NONE ? FIRST_LOOKUP_WAIT : DEMAND_INTERVAL).toNanos();
         try {
-            executor.execute(this::lookUp);
+            executor.execute(() -> lookUp(number));
         } catch (RejectedExecutionException closed) {
-            lookups--;
+            finished(number);
         }
+    }
+
+    private boolean isLookingUp() {
+        return newestFinished < newest;
     }
 
     /** Starts a lookup unless a command has caused one recently. Does not wait for it. */
@@ -120,7 +127,7 @@ final class KnownInstances {
     private synchronized void demandLookup() {
         refreshEarly();
         try {
-            while (lookups > 0 && waitUntilNanos - nanoTime.getAsLong() > 0) {
+            while (isLookingUp() && waitUntilNanos - nanoTime.getAsLong() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, waitUntilNanos - nanoTime.getAsLong());
             }
         } catch (InterruptedException e) {
@@ -128,13 +135,20 @@ final class KnownInstances {
         }
     }
 
-    private void lookUp() {
+    private void lookUp(long number) {
         try {
-            found(List.copyOf(registry.get()));
+            List<ServiceInstance> listed = List.copyOf(registry.get());
+            unlessOvertaken(number, () -> found(listed));
         } catch (RuntimeException e) {
-            failed(e);
+            unlessOvertaken(number, () -> failed(e));
         } finally {
-            finished();
+            finished(number);
+        }
+    }
+
+    private synchronized void unlessOvertaken(long number, Runnable update) {
+        if (number > newestFinished) {
+            update.run();
         }
     }
 
@@ -156,9 +170,9 @@ final class KnownInstances {
         last = Lookup.FAILED;
     }
 
-    private synchronized void finished() {
+    private synchronized void finished(long number) {
         lookups--;
-        waitUntilNanos = nanoTime.getAsLong();
+        newestFinished = Math.max(newestFinished, number);
         notifyAll();
     }
 }

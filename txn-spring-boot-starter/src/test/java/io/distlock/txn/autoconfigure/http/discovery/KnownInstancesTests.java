@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.discovery;
 
+import java.util.ArrayList;
 import static io.distlock.txn.autoconfigure.http.FixedDiscovery.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ class KnownInstancesTests {
     private static final ServiceInstance FIRST = instance("127.0.0.1", 8081, false);
     private static final ServiceInstance SECOND = instance("127.0.0.1", 8082, false);
 
+    private final List<Runnable> pending = new ArrayList<>();
     private Supplier<List<ServiceInstance>> registry = () -> List.of(FIRST);
     private boolean hanging;
     private int lookups;
@@ -24,7 +26,9 @@ class KnownInstancesTests {
             () -> registry.get(),
             lookup -> {
                 lookups++;
-                if (!hanging) {
+                if (hanging) {
+                    pending.add(lookup);
+                } else {
                     lookup.run();
                 }
             },
@@ -57,14 +61,27 @@ class KnownInstancesTests {
 
     @Test
     void lookupThatHangsIsReplaced() {
-        known.refresh();
-        hanging = true;
-        known.refresh();
-        hanging = false;
-        registry = () -> List.of(SECOND);
+        replaceHangingLookup();
 
-        pass(Duration.ofMinutes(1));
-        known.refresh();
+        assertThat(known.next()).contains(SECOND);
+    }
+
+    @Test
+    void replacedLookupDelaysNoLaterOne() {
+        replaceHangingLookup();
+        registry = () -> List.of(FIRST);
+
+        known.unreachable(SECOND::equals);
+
+        assertThat(known.next()).contains(FIRST);
+    }
+
+    @Test
+    void lateResponseOfAReplacedLookupIsIgnored() {
+        replaceHangingLookup();
+        registry = () -> List.of(FIRST);
+
+        pending.get(0).run();
 
         assertThat(known.next()).contains(SECOND);
     }
@@ -142,6 +159,16 @@ class KnownInstancesTests {
         pass(Duration.ofSeconds(1));
 
         assertThat(known.next()).contains(FIRST);
+    }
+
+    private void replaceHangingLookup() {
+        known.refresh();
+        hanging = true;
+        known.refresh();
+        hanging = false;
+        registry = () -> List.of(SECOND);
+        pass(Duration.ofMinutes(1));
+        known.refresh();
     }
 
     private void pass(Duration time) {
