@@ -1,5 +1,7 @@
 package io.distlock.txn;
 
+import java.util.regex.Pattern;
+import java.util.List;
 import java.util.Arrays;
 import java.util.Comparator;
 
@@ -16,6 +18,7 @@ public record BranchId(TransactionId transaction, String branch, String particip
 
     private static final int BRANCH_LENGTH_MAX = 32;
     private static final int PARTICIPANT_LENGTH_MAX = 64;
+    private static final Pattern STORES = Pattern.compile("[.]0[.][0-9]+(?=[.][0-9]+$)");
 
     public BranchId {
         if (!isBranch(branch)) {
@@ -42,23 +45,24 @@ public record BranchId(TransactionId transaction, String branch, String particip
     }
 
     /**
-     * Whether this branch has a higher number than another one of its transaction: {@code 10} is after {@code 9.2}, which is after {@code 9}.
-     * An inner level {@code 0} and the one that follows it identify stores, and do not count.
+     * Returns the parts of the branch's number, from the outermost. An inner part {@code 0} and the one that follows it identify stores,
+     * and are omitted.
      */
+    public List<String> levels() {
+        return List.of(STORES.matcher(branch).replaceFirst("").split("[.]", -1));
+    }
+
+    /** Whether this branch has higher {@link #levels} than another one of its transaction: {@code 10} is after {@code 9.2}, which is after {@code 9}. */
     public boolean isAfter(BranchId other) {
         Comparator<String> numerically =
                 Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
-        return Arrays.compare(levels(), other.levels(), numerically) > 0;
+        return Arrays.compare(levels().toArray(String[]::new), other.levels().toArray(String[]::new), numerically) > 0;
     }
 
     /** Transaction, branch and participant, joined by a slash. It is unique and stable, so it can serve as an idempotency key. */
     @Override
     public String toString() {
         return transaction + "/" + branch + "/" + participant;
-    }
-
-    private String[] levels() {
-        return branch.replaceFirst("[.]0[.][0-9]+(?=[.][0-9]+$)", "").split("[.]", -1);
     }
 
     /** Without a regular expression, as the next one: every message about a branch makes its identity anew. */

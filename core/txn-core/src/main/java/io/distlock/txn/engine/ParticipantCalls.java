@@ -54,8 +54,7 @@ public final class ParticipantCalls implements BranchCalls {
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
     private final Map<String, BackgroundRollbacks> backgroundRollbacks = new ConcurrentHashMap<>();
     private final ReverseRollbacks reverseRollbacks = new ReverseRollbacks(this::rollbackNow);
-    private final Map<String, Store> stores = new HashMap<>();
-    private final ExecutorService otherThreads;
+    private final StoreLimits stores;
     private final ScheduledExecutorService timer;
     private final Duration timeout;
     private final long parallelFromNanos;
@@ -101,7 +100,6 @@ public final class ParticipantCalls implements BranchCalls {
             ScheduledExecutorService timer,
             Duration timeout,
             Duration parallelFrom) {
-        Map<Object, Store> byKey = new HashMap<>();
         for (TransactionParticipant participant : participants) {
             TransactionParticipant other = this.participants.put(participant.name(), participant);
             if (other != null) {
@@ -112,13 +110,8 @@ public final class ParticipantCalls implements BranchCalls {
                                 participant.getClass().getName()));
             }
             responseTimes.put(participant.name(), new ResponseTime());
-            stores.put(
-                    participant.name(),
-                    byKey.computeIfAbsent(
-                            participant.branchStore(),
-                            key -> new Store(threads.get(), new SlowStoreLimit(participant.name(), timer))));
         }
-        this.otherThreads = threads.get();
+        this.stores = new StoreLimits(participants, threads, timer);
         this.timer = timer;
         this.timeout = timeout;
         this.parallelFromNanos = parallelFrom.toNanos();
@@ -218,21 +211,21 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(String participant, int limit) {
-        return call(threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+        return call(stores.threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
                 .inDoubt(limit));
     }
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(
             String participant, String log, Optional<BranchId> after, int limit) {
-        return call(threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
+        return call(stores.threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
                 .inDoubt(log, after, limit));
     }
 
     @Override
     public CompletionStage<BranchesBelow> below(String participant, TransactionId transaction, String branch) {
         return call(
-                threadsOf(participant),
+                stores.threadsOf(participant),
                 "branches of %s below %s/%s".formatted(participant, transaction, branch),
                 () -> of(participant).below(transaction, branch));
     }
@@ -240,9 +233,7 @@ public final class ParticipantCalls implements BranchCalls {
     @Override
     public CompletionStage<BranchesBelow> belowUnlessSlow(
             String participant, TransactionId transaction, String branch) {
-        return Objects.requireNonNull(stores.get(participant), participant)
-                .reads()
-                .read(() -> below(participant, transaction, branch));
+        return stores.readsOf(participant).read(() -> below(participant, transaction, branch));
     }
 
     @Override
@@ -257,7 +248,7 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public void overdue(BranchId branch) {
-        later(threadsOf(branch.participant()), () -> {
+        later(stores.threadsOf(branch.participant()), () -> {
             try {
                 of(branch.participant()).overdue(branch);
             } catch (Exception e) {
@@ -268,17 +259,11 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public void later(Runnable task) {
-        later(otherThreads, task);
+        later(stores.otherThreads(), task);
     }
 
     private void later(ExecutorService threads, Runnable task) {
         call(threads, "end of overdue work", Executors.callable(task));
-    }
-
-    /** The call for an unknown participant fails through its stage, like any other. */
-    private ExecutorService threadsOf(String participant) {
-        Store store = stores.get(participant);
-        return store != null ? store.threads() : otherThreads;
     }
 
     private TransactionParticipant of(String name) {
@@ -334,7 +319,7 @@ public final class ParticipantCalls implements BranchCalls {
         };
         Duration limit = here.get();
         if (limit == null) {
-            return call(threadsOf(branch.participant()), what + branch, timed(branch, logged));
+            return call(stores.threadsOf(branch.participant()), what + branch, timed(branch, logged));
         }
         here.remove(); // for this call only: what its answer leads to is done elsewhere
         return callHere(what, branch, logged, Math.min(limit.toNanos(), timeout.toNanos()));
@@ -456,8 +441,6 @@ public final class ParticipantCalls implements BranchCalls {
             answer.completeExceptionally(e);
         }
     }
-
-    private record Store(ExecutorService threads, SlowStoreLimit reads) {}
 
     /**
      * How quickly a participant answers. Kept near the quickest of its latest answers, so that a process without free CPU does not make it

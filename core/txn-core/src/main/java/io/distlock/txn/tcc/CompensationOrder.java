@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,8 +23,6 @@ import java.util.stream.Stream;
 final class CompensationOrder {
 
     static final String FIELD = "compensating";
-
-    private static final Pattern STORES = Pattern.compile("[.]0[.][0-9]+(?=[.][0-9]+$)");
 
     private final RowSteps steps;
     private final BranchRows rows;
@@ -128,10 +125,10 @@ final class CompensationOrder {
             Connection connection, BranchId earlier, BranchRow row, BranchId step, Duration sinceArrival)
             throws SQLException {
         int common = commonLevels(step, earlier);
-        if (common == levels(earlier).size() - 1) {
+        if (common == earlier.levels().size() - 1) {
             return true;
         }
-        if (common == levels(step).size() - 1) {
+        if (common == step.levels().size() - 1) {
             return false; // the step's own call made that call, and knows whether it can continue
         }
         Optional<Instant> compensated = rows.enteredAt(connection, earlier, row.state());
@@ -143,19 +140,15 @@ final class CompensationOrder {
         return commonLevels(one, other) % 2 == 1;
     }
 
+    /** The levels alternate between branches and deliveries: {@code 2.0471193.1} is the first branch of one delivery of call 2. */
     private static boolean isFirst(BranchId step) {
-        List<String> levels = levels(step);
+        List<String> levels = step.levels();
         return IntStream.range(0, levels.size())
                 .allMatch(i -> i % 2 == 1 || levels.get(i).equals("1"));
     }
 
     private static int commonLevels(BranchId one, BranchId other) {
-        return Arrays.mismatch(levels(one).toArray(), levels(other).toArray());
-    }
-
-    /** The levels alternate between branches and deliveries: {@code 2.0471193.1} is the first branch of one delivery of call 2. A fingerprint of stores is no level. */
-    private static List<String> levels(BranchId branch) {
-        return List.of(STORES.matcher(branch.branch()).replaceFirst("").split("[.]", -1));
+        return Arrays.mismatch(one.levels().toArray(), other.levels().toArray());
     }
 
     private static boolean isMarked(BranchRow row) {
