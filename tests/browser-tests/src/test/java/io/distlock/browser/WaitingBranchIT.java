@@ -1,0 +1,72 @@
+package io.distlock.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import io.distlock.devservers.TestTimeout;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+/** The console of a called service whose initiator is down. The endpoint's response is stubbed; {@code InitiatorOutageIT} tests the real one. */
+class WaitingBranchIT {
+
+    private static final String ID = "00000000000000a1-00000000000000b2-1";
+    private static final String TRANSACTION =
+            """
+            {"id": "%s", "log": "default", "state": "in-doubt",
+             "branches": [{"branch": "1.7.1", "participant": "stock:dataSource", "state": "in-doubt", "preparedFor": "PT2M"}],
+             "waitingFor": {"service": "order", "advice": "Start an instance of it."}}"""
+                    .formatted(ID);
+
+    @Test
+    void firstLineNamesTheServiceAndNoRestartIsAdvised() {
+        PlaywrightAssertions.setDefaultAssertionTimeout((double) TestTimeout.LIMIT.toMillis());
+        try (Chromium chromium = new Chromium();
+                ConfigurableApplicationContext application = start()) {
+            Page page = chromium.browser().newPage();
+            page.setDefaultTimeout((double) TestTimeout.LIMIT.toMillis());
+            page.route(Pattern.compile("/actuator/transactions"), WaitingBranchIT::respond);
+            FormLogin.logIn(page, application);
+            page.navigate(FormLogin.addressOf(application) + "/actuator/distlock#transactions");
+
+            assertThat(page.locator(".subline")).hasText("Waiting for service order. Start an instance of it.");
+            page.locator(".transactions a").click();
+
+            Locator details = page.getByRole(AriaRole.DIALOG);
+            assertThat(details).containsText("Waiting for service order.");
+            assertThat(details).not().containsText(Pattern.compile("Resolve|access=unrestricted"));
+        }
+    }
+
+    private static void respond(Route route) {
+        String body = route.request().url().contains(ID) ? TRANSACTION : "{\"transactions\": [" + TRANSACTION + "]}";
+        route.fulfill(
+                new Route.FulfillOptions().setContentType("application/json").setBody(body));
+    }
+
+    private static ConfigurableApplicationContext start() {
+        return new SpringApplicationBuilder(Application.class)
+                .run(
+                        "--spring.config.name=none", // ignores the settings of the samples
+                        "--server.port=0",
+                        "--spring.application.name=stock",
+                        "--spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
+                        FormLogin.PASSWORD_ARGUMENT,
+                        "--distlock.store=memory",
+                        "--distlock.txn.log.type=memory",
+                        "--distlock.txn.log.memory.allowed=true",
+                        "--management.endpoints.web.exposure.include=transactions,distlock");
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {}
+}
