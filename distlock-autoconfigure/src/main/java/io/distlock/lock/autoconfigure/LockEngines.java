@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.VersionManager;
@@ -7,6 +8,7 @@ import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.spring.EngineLifecycle;
 import io.distlock.spring.ProcessName;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +16,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -204,7 +205,7 @@ public final class LockEngines extends EngineLifecycle<RunningEngine> implements
 
     private void requireReachable(String name) {
         try {
-            engine(name).store().ping().toCompletableFuture().get(PING_SECONDS_MAX, TimeUnit.SECONDS);
+            Waits.get(engine(name).store().ping(), Duration.ofSeconds(PING_SECONDS_MAX));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LockStoreUnreachableException(name, e);

@@ -1,5 +1,9 @@
 package io.distlock.txn.autoconfigure;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -8,6 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 @AnalyzeClasses(packages = "io.distlock.txn.autoconfigure", importOptions = DoNotIncludeTests.class)
 class ArchitectureTests {
@@ -58,4 +63,11 @@ class ArchitectureTests {
             .callMethod(Math.class, "random")
             .orShould()
             .callMethod(UUID.class, "randomUUID");
+
+    @ArchTest
+    static final ArchRule blockingWaitsRunNoOtherTask = noClasses()
+            .should()
+            .accessTargetWhere(
+                    target(owner(assignableTo(CompletableFuture.class))).and(target(nameMatching("get|join"))))
+            .because("these methods run other tasks of the common pool on the waiting thread; use Waits");
 }

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.ReleaseOutcome;
@@ -25,7 +26,7 @@ abstract class AbstractLockHandle implements LockHandle {
     @Override
     public final ReleaseOutcome release() {
         try {
-            return releaseAsync().join();
+            return Waits.join(releaseAsync());
         } catch (CompletionException e) {
             throw new LockStoreException(
                     "Release of %s was not confirmed; it continues in the background".formatted(title()),
@@ -40,7 +41,7 @@ abstract class AbstractLockHandle implements LockHandle {
             return;
         }
         try {
-            released.join();
+            Waits.join(released);
         } catch (CompletionException e) {
             // the caller cannot do anything about it, and an exception would hide the result of the work
             logger.debug("Release of {} was not confirmed; it continues in the background", title(), e);

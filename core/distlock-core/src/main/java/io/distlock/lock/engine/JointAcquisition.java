@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -175,7 +176,7 @@ final class JointAcquisition implements Waiter.Place {
                 gap = true;
                 continue;
             }
-            LockHandle handle = part.waiter().result().join();
+            LockHandle handle = Waits.join(part.waiter().result());
             if (gap) {
                 monitor.afterwards(() -> new JointLock(services, List.of(handle)).undo()); // its turn has not come
             } else {

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockLostException;
@@ -137,7 +138,7 @@ final class JointLock extends AbstractLockHandle {
         }
         batch.send();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-                .thenApply(done -> outcomes.stream().allMatch(one -> one.join() == ReleaseOutcome.RELEASED)
+                .thenApply(done -> outcomes.stream().allMatch(one -> Waits.join(one) == ReleaseOutcome.RELEASED)
                         ? ReleaseOutcome.RELEASED
                         : ReleaseOutcome.NOT_HELD);
     }

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -185,7 +185,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
     @Override
     public void close() {
         try {
-            queues.close().get(CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            Waits.get(queues.close(), CLOSE_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -200,7 +200,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
                     held.get(0).waiter().thread());
         } else if (!queues.isEntered()) {
             end();
-            ended.join(); // the timer may have been first
+            Waits.join(ended); // the timer may have been first
         }
     }
 
@@ -296,9 +296,13 @@ public final class LockEngine implements LockManager, AutoCloseable {
             interrupted = true;
             place.giveUp(waiter, "interrupted");
             Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            waiter.result().thenAccept(LockHandle::releaseAsync); // the caller will never see a grant
+            place.giveUp(waiter, "the wait failed");
+            throw e;
         }
         try {
-            return waiter.result().join(); // settled by now; a grant that came just before counts
+            return Waits.join(waiter.result()); // settled by now; a grant that came just before counts
         } catch (CompletionException e) {
             DistributedLockException failure = forCaller(e);
             // the store had less time for its answer than it was given
@@ -322,7 +326,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
 
     private static boolean isDone(Waiter waiter, Duration within) throws InterruptedException {
         try {
-            waiter.result().get(within.toNanos(), TimeUnit.NANOSECONDS);
+            Waits.get(waiter.result(), within);
             return true;
         } catch (TimeoutException e) {
             return false;

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.OptimisticConflictException;
@@ -90,7 +91,7 @@ record StoredResource(LockKey key, VersionOptions options, VersionEngine engine)
     /** Waits without end, because the store ends each call in time. */
     static <T> T answer(CompletionStage<T> call) {
         try {
-            return call.toCompletableFuture().join();
+            return Waits.join(call);
         } catch (CompletionException e) {
             if (e.getCause() instanceof LockStoreException known) {
                 throw known;

@@ -1,5 +1,6 @@
 package io.distlock.lock.semaphore;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +122,7 @@ public final class DistributedSemaphore {
     public Permit acquire() {
         CompletableFuture<Permit> search = begin();
         try {
-            return search.get(waitTime().plus(PATIENCE).toNanos(), TimeUnit.NANOSECONDS);
+            return Waits.get(search, waitTime().plus(PATIENCE));
         } catch (ExecutionException e) {
             throw forCaller(e);
         } catch (InterruptedException e) {
@@ -130,6 +130,9 @@ public final class DistributedSemaphore {
             return endedEarly(search).orElseThrow(this::notAcquired);
         } catch (TimeoutException e) {
             return endedEarly(search).orElseThrow(this::notAcquired);
+        } catch (RuntimeException | Error e) {
+            endedEarly(search).ifPresent(Permit::releaseAsync);
+            throw e;
         }
     }
 
@@ -148,7 +151,7 @@ public final class DistributedSemaphore {
     /** A permit that came just before counts. */
     private static Optional<Permit> endedEarly(CompletableFuture<Permit> search) {
         search.cancel(false);
-        return search.isCompletedExceptionally() ? Optional.empty() : Optional.of(search.join());
+        return search.isCompletedExceptionally() ? Optional.empty() : Optional.of(Waits.join(search));
     }
 
     private Duration waitTime() {

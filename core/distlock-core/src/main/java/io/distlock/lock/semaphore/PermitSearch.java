@@ -1,5 +1,6 @@
 package io.distlock.lock.semaphore;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
@@ -73,8 +74,7 @@ final class PermitSearch {
                 });
                 return;
             }
-            boolean busy = answer.handle((handle, thrown) -> isBusy(number, handle, thrown, allBusy))
-                    .join();
+            boolean busy = Waits.join(answer.handle((handle, thrown) -> isBusy(number, handle, thrown, allBusy)));
             if (!busy) {
                 return;
             }
@@ -153,9 +153,9 @@ final class PermitSearch {
                 return;
             }
             boolean allUnknown =
-                    failures.stream().allMatch(thrown -> !(causeOf(thrown.join()) instanceof LockNotAcquiredException));
+                    failures.stream().allMatch(thrown -> !(causeOf(Waits.join(thrown)) instanceof LockNotAcquiredException));
             if (allUnknown || refused) {
-                giveUp(causeOf(failures.get(0).join()));
+                giveUp(causeOf(Waits.join(failures.get(0))));
             } else {
                 watch();
             }

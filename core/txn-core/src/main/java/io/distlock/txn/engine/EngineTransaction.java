@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
 import io.distlock.txn.Outcome;
@@ -226,7 +227,7 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public Optional<Outcome> settledOutcome() {
-        return settled.isDone() ? Optional.of(settled.join()) : Optional.empty();
+        return settled.isDone() ? Optional.of(Waits.join(settled)) : Optional.empty();
     }
 
     TransactionReport report() {
@@ -351,14 +352,14 @@ final class EngineTransaction implements AdoptingTransaction {
         Waiting waiting = new Waiting();
         caller.runUntil(waiting);
         if (completed.isDone()) {
-            return completed.join();
+            return Waits.join(completed);
         }
         if (settled.isDone()) {
-            return settled.join();
+            return Waits.join(settled);
         }
         if (announced.isDone()) {
             warnOfWhoWasNotReached();
-            return announced.join();
+            return Waits.join(announced);
         }
         return new Outcome.InDoubt(id, doubt());
     }

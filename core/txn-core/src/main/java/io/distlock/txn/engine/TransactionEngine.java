@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.HeuristicOutcomeException;
 import io.distlock.txn.Outcome;
@@ -49,7 +50,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     @Override
     public Transaction begin(TransactionOptions options) {
         try {
-            return beginAsync(options).toCompletableFuture().join();
+            return Waits.join(beginAsync(options));
         } catch (CompletionException e) {
             if (e.getCause() instanceof DecisionLogException cause) {
                 throw new DecisionLogException(

@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.ReleaseOutcome;
@@ -10,6 +11,7 @@ import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.spring.ConfigurationException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +21,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -214,7 +215,7 @@ final class LockQueries {
 
     private static <T> T answer(String store, CompletionStage<T> stage) {
         try {
-            return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            return Waits.get(stage, Duration.ofSeconds(ANSWER_SECONDS_MAX));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LockStoreException("Interrupted while querying lock store '%s'".formatted(store), e);

@@ -1,11 +1,12 @@
 package io.distlock.lock.autoconfigure.health;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.lock.engine.LocalLock;
 import io.distlock.lock.engine.LockEngine;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -62,7 +63,7 @@ final class LockStoreHealthIndicator extends AbstractHealthIndicator {
 
     private static <T> T answer(CompletionStage<T> asked) throws Exception {
         try {
-            return asked.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            return Waits.get(asked, Duration.ofSeconds(ANSWER_SECONDS_MAX));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw e;

@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.concurrent.Waits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -59,7 +60,7 @@ final class BoundedLogin extends DelegatingDataSource {
         CompletableFuture<Connection> result = new CompletableFuture<>();
         DefaultRouteDataSource.isolatedThread(() -> run(login, result)).start();
         try {
-            return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).get();
+            return Waits.get(result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
                 throw unavailable("The database did not complete the login within %d ms".formatted(timeout.toMillis()));

@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.jdbc.DatabaseLocation;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -69,7 +70,7 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
         CompletableFuture<Connection> result = new CompletableFuture<>();
         try {
             threads.execute(() -> connect(result));
-            return result.get();
+            return Waits.get(result);
         } catch (InterruptedException e) {
             if (!result.cancel(false) && !result.isCompletedExceptionally()) {
                 JdbcUtils.closeConnection(result.join());

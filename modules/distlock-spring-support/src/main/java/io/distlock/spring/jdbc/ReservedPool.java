@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.concurrent.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,9 +69,8 @@ public final class ReservedPool implements AutoCloseable {
     }
 
     private static <T> T isolated(Supplier<T> lookup) {
-        return CompletableFuture.supplyAsync(lookup, task -> DefaultRouteDataSource.isolatedThread(task)
-                        .start())
-                .join();
+        return Waits.join(CompletableFuture.supplyAsync(lookup, task -> DefaultRouteDataSource.isolatedThread(task)
+                        .start()));
     }
 
     private static boolean isPresent(String className) {

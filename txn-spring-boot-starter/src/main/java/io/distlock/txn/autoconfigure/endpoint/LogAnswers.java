@@ -1,10 +1,11 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.spi.CopiedLogException;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class LogAnswers {
     /** @throws DecisionLogException if there is none */
     static <T> T await(String log, CompletionStage<T> stage) {
         try {
-            return stage.toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
+            return Waits.get(stage, Duration.ofSeconds(SECONDS_MAX));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new DecisionLogException("Interrupted while querying decision log '%s'".formatted(log), e);

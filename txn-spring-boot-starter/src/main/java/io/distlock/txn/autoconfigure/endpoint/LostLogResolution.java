@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.OutsideText;
@@ -43,14 +44,12 @@ final class LostLogResolution {
         BranchCalls calls = engine.calls();
         try { // participant calls have a timeout
             if (!calls.participants().contains(branch.participant())
-                    || calls.status(branch).toCompletableFuture().join() != BranchStatus.PREPARED) {
+                    || Waits.join(calls.status(branch)) != BranchStatus.PREPARED) {
                 return new Result("not-open", "This service has no such prepared branch.", false);
             }
             // First, because a command must never find the branch gone without its outcome.
             String note = COMPLETED + " " + remember(engine, branch, outcome);
-            (outcome == Decision.COMMIT ? calls.commit(branch) : calls.rollback(branch))
-                    .toCompletableFuture()
-                    .join();
+            Waits.join(outcome == Decision.COMMIT ? calls.commit(branch) : calls.rollback(branch));
             return new Result("completed-without-log", note, true);
         } catch (CompletionException e) {
             return new Result(

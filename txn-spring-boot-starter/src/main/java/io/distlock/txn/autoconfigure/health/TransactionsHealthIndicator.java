@@ -1,14 +1,15 @@
 package io.distlock.txn.autoconfigure.health;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.recovery.RecoveryReport;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -38,7 +39,7 @@ final class TransactionsHealthIndicator extends AbstractHealthIndicator {
         for (RunningEngine engine : engines.started()) {
             Map<String, Object> details = details(engine);
             try {
-                engine.log().ping().toCompletableFuture().get(PING_SECONDS_MAX, TimeUnit.SECONDS);
+                Waits.get(engine.log().ping(), Duration.ofSeconds(PING_SECONDS_MAX));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw e;

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.TransactionId;
@@ -77,7 +78,7 @@ final class BranchTransaction implements AdoptingTransaction, IncomingCall {
         if (delegate.rollbackCause().isEmpty()) {
             callbacks.beforeVote();
         }
-        answer = branch.finish().toCompletableFuture().join();
+        answer = Waits.join(branch.finish());
         Outcome outcome = delegate.settledOutcome().orElseThrow();
         if (outcome instanceof Outcome.InDoubt) {
             callbacks.voted();

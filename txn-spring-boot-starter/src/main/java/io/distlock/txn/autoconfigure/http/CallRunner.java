@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.OutsideText;
@@ -56,7 +57,7 @@ record CallRunner(
         return new IncomingBranches.Done(
                 transaction
                         .answer()
-                        .orElseGet(() -> branch.finish().toCompletableFuture().join()),
+                        .orElseGet(() -> Waits.join(branch.finish())),
                 failure);
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
 import io.distlock.txn.remote.RemoteBranches.ServeResult;
 import io.distlock.txn.remote.RemoteCallException;
@@ -23,7 +24,7 @@ record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming)
     public Handled handle(List<String> contexts, Callable<Boolean> handler) {
         JoinResult result;
         try {
-            result = incoming.join(contexts).toCompletableFuture().join();
+            result = Waits.join(incoming.join(contexts));
         } catch (IllegalStateException stopped) {
             return new Handled(Optional.empty(), Optional.of(stopped));
         }
@@ -40,9 +41,7 @@ record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming)
 
     @Override
     public RemoteCalls.Answer execute(RemoteCalls.Order command) {
-        ServeResult result = incoming.serve(command.method(), command.path(), List.of(command.command()))
-                .toCompletableFuture()
-                .join();
+        ServeResult result = Waits.join(incoming.serve(command.method(), command.path(), List.of(command.command())));
         return result instanceof ServeResult.Answered answered
                 ? new RemoteCalls.Answer(answered.status(), List.of(answered.outcome()))
                 : new RemoteCalls.Answer(

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
@@ -129,7 +130,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
     /** Gives a call up that was taken in, without having worked for it. */
     public String abandon(RemoteBranch branch, Throwable cause) {
         branch.failed(cause);
-        return branch.finish().toCompletableFuture().join();
+        return Waits.join(branch.finish());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Printable;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class PreparedCallsShutdown implements SmartLifecycle {
 
     @Override
     public void stop() {
-        awaitBranches().join();
+        Waits.join(awaitBranches());
     }
 
     /** Does not block, so that the wait overlaps the others of this phase. */

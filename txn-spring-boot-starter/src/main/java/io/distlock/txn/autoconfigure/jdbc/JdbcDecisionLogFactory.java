@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.jdbc;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
 import io.distlock.txn.DecisionLogException;
@@ -86,9 +87,9 @@ final class JdbcDecisionLogFactory implements DecisionLogFactory {
                             && EmbeddedDatabaseConnection.isEmbedded(database))) {
                 DecisionLogSchema.create(database, options.tablePrefix());
             }
-            log.ping().toCompletableFuture().join();
+            Waits.join(log.ping());
             if (owner.isPresent()) {
-                log.incarnation().toCompletableFuture().join(); // checks the id
+                Waits.join(log.incarnation()); // checks the id
             }
             place = product(database);
         } catch (CompletionException | DecisionLogException e) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.outcome;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.RetryPause;
@@ -102,7 +103,7 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
     /** Calls that are still in doubt keep their locks until the leases expire. */
     @Override
     public void stop() {
-        completionOf(List.copyOf(watches), shutdownTimeout).join();
+        Waits.join(completionOf(List.copyOf(watches), shutdownTimeout));
         if (!watches.isEmpty()) {
             log.warn(
                     "Stopping while {} incoming calls wait for their outcome; their after-commit callbacks are lost when this process ends: {}",

@@ -1,9 +1,6 @@
 package io.distlock.txn.autoconfigure.outcome;
 
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
-
+import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
@@ -22,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
 
 /**
  * Completes the synchronizations of one incoming call with the outcome of its branch.
@@ -145,7 +145,7 @@ public final class CallCompletion implements EarlierCalls {
         }
         for (BranchId branch : rememberingBranches()) {
             BranchStatus status =
-                    participants.status(branch).toCompletableFuture().join();
+                    Waits.join(participants.status(branch));
             if (status == BranchStatus.PREPARED) {
                 throw new IllegalStateException("Branch %s is still prepared".formatted(branch));
             }

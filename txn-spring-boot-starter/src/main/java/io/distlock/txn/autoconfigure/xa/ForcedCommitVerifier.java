@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
@@ -137,6 +138,6 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoClo
 
     /** The calls of {@link ForeignLogs} complete within a bounded time. */
     private static <T> T await(CompletionStage<T> call) throws ExecutionException, InterruptedException {
-        return call.toCompletableFuture().get();
+        return Waits.get(call);
     }
 }

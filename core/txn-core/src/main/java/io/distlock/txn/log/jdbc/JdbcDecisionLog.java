@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
@@ -334,7 +335,7 @@ public final class JdbcDecisionLog implements DecisionLog {
     }
 
     private void fenceAtLast(String incarnation) {
-        fence(incarnation).toCompletableFuture().handle((done, failure) -> done).join();
+        Waits.join(fence(incarnation).handle((done, failure) -> done));
     }
 
     private static void require(DecisionRecord record, Decision decision) {

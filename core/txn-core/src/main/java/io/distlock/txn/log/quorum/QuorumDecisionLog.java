@@ -1,5 +1,6 @@
 package io.distlock.txn.log.quorum;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.consensus.Register;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -251,10 +251,7 @@ public final class QuorumDecisionLog implements DecisionLog {
             return;
         }
         try {
-            registers
-                    .run(last.get(), RegisterUpdates.fence())
-                    .toCompletableFuture()
-                    .get(stepTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            Waits.get(registers.run(last.get(), RegisterUpdates.fence()), stepTimeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.zookeeper;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -243,7 +243,7 @@ public final class ZooKeeperDecisionLog implements DecisionLog {
         curator.close();
         owners.close();
         try {
-            incarnations.close().toCompletableFuture().get(commandTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            Waits.get(incarnations.close(), commandTimeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.http.IncomingBranches;
@@ -157,7 +158,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                     .toFuture();
             try {
                 thread.workUntil(handled, branch.transaction()::remaining);
-                handled.get();
+                Waits.get(handled);
                 if (HandledExceptionMarker.isOn(exchange)) {
                     IncomingBranches.exceptionHandled(
                             branch,

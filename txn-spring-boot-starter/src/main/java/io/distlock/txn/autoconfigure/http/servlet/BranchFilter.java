@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.http.IncomingBranches;
 import io.distlock.txn.autoconfigure.http.IncomingBranches.Done;
 import io.distlock.txn.remote.Refusal;
@@ -66,9 +67,7 @@ final class BranchFilter implements Filter {
     private void serve(HttpServletRequest request, HttpServletResponse response, String path) throws IOException {
         ServeResult result;
         try {
-            result = branches.serve(request.getMethod(), path, values(request, RemoteHeaders.COMMAND))
-                    .toCompletableFuture()
-                    .join();
+            result = Waits.join(branches.serve(request.getMethod(), path, values(request, RemoteHeaders.COMMAND)));
         } catch (IllegalStateException stopped) {
             refuse(response, UNAVAILABLE, "This service is stopping");
             return;
@@ -88,7 +87,7 @@ final class BranchFilter implements Filter {
             throws IOException, ServletException {
         JoinResult result;
         try {
-            result = branches.join(contexts).toCompletableFuture().join();
+            result = Waits.join(branches.join(contexts));
         } catch (IllegalStateException stopped) {
             refuse(response, UNAVAILABLE, "This service is stopping");
             return;
