@@ -24,6 +24,7 @@ import io.distlock.lock.interceptor.optimistic.OptimisticTransactions;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.interceptor.reactive.CoroutineCall;
 import io.distlock.lock.interceptor.reactive.ReactiveCall;
+import io.distlock.lock.interceptor.reactive.ThreadBoundTransactions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -43,6 +44,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
     private final WorkThreads threads;
     private final Supplier<WorkObserver> observer;
     private final AfterTransaction afterTransaction;
+    private final @Nullable ThreadBoundTransactions threadTransactions;
     private final OptimisticSupport optimistic;
     private final OptimisticTransactions transactions;
     private final OptimisticAttempts attempts;
@@ -57,12 +59,16 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         this.attempts = attempts;
         this.afterTransaction =
                 SpringTransactions.arePresent() ? new SpringAfterTransaction(parts.strict()) : AfterTransaction.NEVER;
+        this.threadTransactions = SpringTransactions.arePresent() ? new ThreadBoundTransactions() : null;
         this.transactions = SpringTransactions.optimistic();
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         LockOperation operation = operations.get(invocation.getMethod(), OtherAdvice.targetClass(invocation));
+        if (threadTransactions != null) {
+            threadTransactions.bindKeptLocks();
+        }
         boolean needsLock;
         LockedCall call;
         try {
@@ -80,8 +86,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         return switch (operation.returnKind()) {
             case PLAIN -> operation.optimistic().isPresent() ? runOptimistic(call) : runBlocking(call);
             case STAGE -> new StageCall(call, afterTransaction).run();
-            case MONO, FLUX -> new ReactiveCall(call).run();
-            case SUSPEND, SUSPEND_FLOW, FLOW -> new CoroutineCall(call).run();
+            case MONO, FLUX -> new ReactiveCall(call, threadTransactions).run();
+            case SUSPEND, SUSPEND_FLOW, FLOW -> new CoroutineCall(call, threadTransactions).run();
         };
     }
 

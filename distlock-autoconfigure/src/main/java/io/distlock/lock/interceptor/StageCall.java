@@ -20,8 +20,8 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 /**
  * Runs a method that returns a {@link CompletionStage}. A call that {@code @Async} has given a thread of its own waits for the lock there,
  * and works there. Any other caller is not blocked: if the lock comes later, the method is called on another thread, with the caller's
- * lock context and the new lock bound to it. Cancelling the returned future while it waits gives up the wait, later it cancels the
- * stage of the method.
+ * lock context and the new lock bound to it. Cancelling the returned future while it waits ends the wait. Later, it cancels the
+ * stage of the method only if that can stop the work.
  *
  * <p>The lock is released when the stage ends. A transaction keeps it longer only if it is active on the thread where the
  * method is called; work on another thread is no part of the caller's transaction.
@@ -48,8 +48,8 @@ final class StageCall {
         } catch (RuntimeException e) {
             waiting = CompletableFuture.failedFuture(e);
         }
-        cancelWithResult(waiting);
         CompletableFuture<LockHandle> done = waiting;
+        result.whenComplete((value, failure) -> done.cancel(true));
         call.threads().goOnAfter(waiting, () -> done.whenComplete(this::arrived));
         return result;
     }
@@ -145,6 +145,9 @@ final class StageCall {
         } catch (LockLostException lost) {
             outcome = lost;
         }
+        if (failure != null) {
+            release.workFailed(failure);
+        }
         release.workEnded();
         complete(value, outcome);
     }
@@ -157,10 +160,14 @@ final class StageCall {
         }
     }
 
-    /** Passes on what ends the result from outside: a cancellation, or a lost lock. */
+    /**
+     * Passes on a cancellation or the loss of the lock. Cancelling a plain {@link CompletableFuture} does not stop its task, but hides its
+     * end, so the lock would be released while the task still writes. Subclasses, such as Reactor's, stop their work.
+     */
     private void cancelWithResult(CompletionStage<?> stage) {
         result.whenComplete((value, failure) -> {
-            if (result.isCancelled() || failure instanceof LockLostException) {
+            boolean stoppable = !stage.getClass().equals(CompletableFuture.class);
+            if ((result.isCancelled() && stoppable) || failure instanceof LockLostException) {
                 try {
                     stage.toCompletableFuture().cancel(true);
                 } catch (UnsupportedOperationException e) {

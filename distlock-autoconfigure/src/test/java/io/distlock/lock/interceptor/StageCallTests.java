@@ -1,7 +1,5 @@
 package io.distlock.lock.interceptor;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -16,6 +14,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import static org.assertj.core.api.Assertions.assertThat;
 
 class StageCallTests {
 
@@ -108,12 +108,24 @@ class StageCallTests {
     }
 
     @Test
-    void cancellingWhileWorkingCancelsTheWork() {
-        CompletableFuture<String> result = work.run(() -> stage);
+    void cancellingWhileWorkingCancelsWorkThatCanBeStopped() {
+        CompletableFuture<String> stoppable = Mono.<String>never().toFuture();
+        CompletableFuture<String> result = work.run(() -> stoppable);
 
         result.cancel(true);
 
-        assertThat(stage).isCancelled();
+        assertThat(stoppable).isCancelled();
+        assertThat(locks.isHeld("stock")).isFalse();
+    }
+
+    @Test
+    void cancellingWhileWorkingKeepsTheLockUntilAPlainFutureCompletes() {
+        CompletableFuture<String> result = work.run(() -> stage);
+
+        result.cancel(true);
+        assertThat(locks.isHeld("stock")).isTrue();
+        stage.complete("x");
+
         assertThat(locks.isHeld("stock")).isFalse();
     }
 

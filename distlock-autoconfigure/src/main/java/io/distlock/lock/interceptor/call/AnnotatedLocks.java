@@ -9,6 +9,7 @@ import io.distlock.lock.LockMode;
 import io.distlock.lock.OnLost;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
+import io.distlock.lock.interceptor.operation.ReturnKind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class AnnotatedLocks {
     private static final Log logger = LogFactory.getLog(AnnotatedLocks.class);
 
     private final Map<LockHandle, AnnotatedLock> byHandle = new ConcurrentHashMap<>();
+    private final OpenTransactions transactions = new OpenTransactions();
 
     /** To be called in the caller's lock context, and ended with {@link AnnotatedLock#release()} or {@link AnnotatedLock#releaseAsync()}. */
     public AnnotatedLock add(LockManager manager, LockHandle handle, LockOperation operation) {
@@ -38,6 +40,8 @@ public final class AnnotatedLocks {
                 .filter(outer -> outer != null && outer.manager == manager)
                 .distinct()
                 .toList());
+        lock.asynchronous = operation.returnKind() != ReturnKind.PLAIN;
+        lock.transactionsBefore = transactions.callBegun(lock.asynchronous);
         byHandle.put(handle, lock);
         if (!lock.failsWhenLost()) {
             String method = DistributedLockConfigurationException.describe(operation.method());
@@ -52,6 +56,11 @@ public final class AnnotatedLocks {
 
     public void remove(AnnotatedLock lock) {
         byHandle.remove(lock.handle());
+        transactions.callEnded(lock.asynchronous);
+    }
+
+    public OpenTransactions transactions() {
+        return transactions;
     }
 
     /** The locks of annotated calls in that context. */
@@ -103,6 +112,9 @@ public final class AnnotatedLocks {
         private final boolean exclusive;
         private final AnnotatedLocks annotatedLocks;
         private volatile boolean hasCommitted;
+        private volatile boolean asynchronous;
+        private volatile boolean abandoned;
+        private volatile long transactionsBefore;
 
         private volatile boolean released; // written under this
 
@@ -226,7 +238,20 @@ public final class AnnotatedLocks {
             return hasCommitted;
         }
 
-        /** A transaction ends that began under the lock; {@link #completed} tells when it has. */
+        /** The call has ended without waiting for its work, which may still commit. */
+        void abandon() {
+            abandoned = true;
+        }
+
+        boolean isAbandoned() {
+            return abandoned;
+        }
+
+        long transactionsBefore() {
+            return transactionsBefore;
+        }
+
+        /** Delays the release until {@link #completed}, such as for a transaction that completes after the call. */
         public synchronized void completionPending() {
             pendingCompletions++;
         }
@@ -247,12 +272,17 @@ public final class AnnotatedLocks {
 
         /** As {@link #release}, but not before the transactions that ended under the lock have completed. */
         public void releaseAfterCompletions() {
-            runAfterCompletions(this::release);
+            runAfterTransactions(this::release);
         }
 
         /** As {@link #releaseAsync}, but not before the transactions that ended under the lock have completed. */
         void releaseAsyncAfterCompletions() {
-            runAfterCompletions(this::releaseAsync);
+            runAfterTransactions(this::releaseAsync);
+        }
+
+        private void runAfterTransactions(Runnable release) {
+            runAfterCompletions(() -> annotatedLocks.transactions.afterTransactionsOf(
+                    this, release, () -> runAfterCompletions(this::releaseAsync)));
         }
 
         /** Runs the task here and now if nothing is pending, else after the last completion, on the thread that brings it. */

@@ -1,7 +1,10 @@
 package io.distlock.lock.interceptor.call;
 
 import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Releases a lock, once and without waiting, when its asynchronous work and the transaction around it have both ended. */
 public final class JointRelease {
@@ -31,9 +34,27 @@ public final class JointRelease {
         releaseAfterBoth();
     }
 
+    /** The work was cancelled, and may continue in a transaction of its own. Call it before {@link #workEnded}. */
+    public void workCancelled() {
+        if (!inTransaction) { // otherwise the work has joined the enclosing transaction
+            lock.abandon();
+        }
+    }
+
+    /** A timeout inside the method abandons its work as a cancellation does. Call it before {@link #workEnded}. */
+    public void workFailed(Throwable failure) {
+        if (isAbandonment(failure) || isAbandonment(failure.getCause())) {
+            workCancelled();
+        }
+    }
+
     public void workEnded() {
         workEnded = true;
         releaseAfterBoth();
+    }
+
+    private static boolean isAbandonment(@Nullable Throwable failure) {
+        return failure instanceof TimeoutException || failure instanceof CancellationException;
     }
 
     private void releaseAfterBoth() {

@@ -21,7 +21,7 @@ import reactor.core.publisher.Mono;
  * Runs a Kotlin suspending function, or a function that returns a {@code Flow}, as a {@link ReactiveCall}. Advice on a suspending function
  * returns a publisher, which Spring's proxy awaits. Loaded only for such methods, because Kotlin is optional.
  */
-public record CoroutineCall(LockedCall call) {
+public record CoroutineCall(LockedCall call, @Nullable ThreadBoundTransactions threadTransactions) {
 
     public Object run() {
         ReturnKind kind = call.operation().returnKind();
@@ -46,7 +46,7 @@ public record CoroutineCall(LockedCall call) {
         Supplier<LockedWork> work = call.operation().returnKind() == ReturnKind.SUSPEND
                 ? () -> new SuspendingWork(call, caller)
                 : () -> new FlowWork(call, caller);
-        return new ReactiveCall(call).locked(work, () -> locksOfThread(caller));
+        return new ReactiveCall(call, threadTransactions).locked(work, () -> locksOfThread(caller));
     }
 
     /**

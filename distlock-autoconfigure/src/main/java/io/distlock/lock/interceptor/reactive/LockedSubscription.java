@@ -7,6 +7,8 @@ import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.call.ContextSwitch;
 import io.distlock.lock.interceptor.call.JointRelease;
 import io.distlock.lock.interceptor.call.LockedCall;
+import io.distlock.lock.interceptor.call.SpringAfterTransaction;
+import io.distlock.lock.interceptor.operation.ReturnKind;
 import io.distlock.spring.CallerContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,9 +16,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
+import org.springframework.transaction.TransactionDefinition;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.SignalType;
 
 /**
  * One subscription of a publisher that works under a lock. Thread-safe: the lock may arrive while the subscription ends; each
@@ -25,20 +29,24 @@ import reactor.core.publisher.MonoSink;
 final class LockedSubscription {
 
     private final LockedCall call;
-    private final ReactiveTransaction transaction;
-    private final LockContext outer;
+    private final EnclosingTransaction transaction;
+    private final TransactionLocks.Turn turn;
     private final LockedWork method;
+
+    /** The locks in whose context the lock was last requested. */
+    private volatile LockContext outer;
 
     private volatile @Nullable CompletableFuture<LockHandle> waiting;
     private volatile @Nullable JointRelease release;
     private volatile @Nullable Subscription working;
     private volatile boolean ended;
 
-    LockedSubscription(LockedCall call, ReactiveTransaction transaction, LockContext outer, LockedWork method) {
+    LockedSubscription(LockedCall call, EnclosingTransaction transaction, LockContext caller, LockedWork method) {
         this.call = call;
         this.method = method;
         this.transaction = transaction;
-        this.outer = outer;
+        this.turn = transaction.locks().turn(call.request(), caller);
+        this.outer = caller;
     }
 
     Flux<Object> run() {
@@ -49,7 +57,11 @@ final class LockedSubscription {
                         busy -> call.throwsWhenBusy() ? Mono.error(busy) : Mono.just(Optional.empty()))
                 .flatMapMany(granted -> granted.map(this::hold).orElseGet(this::insteadOfWork))
                 .doOnTerminate(this::end) // before the subscriber hears of it
-                .doOnCancel(this::end);
+                .doFinally(signal -> {
+                    if (signal == SignalType.CANCEL) {
+                        cancelled(); // after the work was cancelled, so that it begins no further transaction
+                    }
+                });
     }
 
     private void acquire(MonoSink<JointRelease> sink) {
@@ -59,16 +71,29 @@ final class LockedSubscription {
     }
 
     private void acquireInContext(MonoSink<JointRelease> sink) {
+        CompletableFuture<JointRelease> grant = request();
+        call.threads().goOnAfter(grant, () -> grant.whenComplete((granted, failure) -> answer(sink, granted, failure)));
+    }
+
+    /** Requests the lock, and does so again if another call of the transaction passes it on meanwhile. */
+    private CompletableFuture<JointRelease> request() {
+        TransactionLocks.Offer offer = turn.offer();
+        outer = offer.locks();
         CompletableFuture<LockHandle> handle;
         try (LockContext.Scope scope = ContextSwitch.to(outer)) {
             handle = call.acquireAsync();
         }
         waiting = handle;
-        CompletableFuture<JointRelease> grant = handle.thenApply(this::arrived);
-        call.threads().goOnAfter(grant, () -> grant.whenComplete((granted, failure) -> answer(sink, granted, failure)));
+        CompletableFuture<JointRelease> grant = handle.thenApply(this::arrived)
+                .exceptionallyCompose(
+                        failure -> handle.isCancelled() && offer.outdated().isDone() && !ended
+                                ? request()
+                                : CompletableFuture.failedFuture(failure));
+        var unused = offer.outdated().thenRun(() -> handle.cancel(true));
         if (ended) {
             end();
         }
+        return grant;
     }
 
     private void answer(MonoSink<JointRelease> sink, @Nullable JointRelease granted, @Nullable Throwable failure) {
@@ -85,11 +110,20 @@ final class LockedSubscription {
         try (LockContext.Scope scope = ContextSwitch.to(outer)) {
             granted = new JointRelease(call.hold(handle), call.releasesAfterTransaction());
         }
+        turn.granted();
         release = granted;
         if (ended) {
-            method.afterEnd(granted::workEnded);
+            end();
         }
         return granted;
+    }
+
+    private void cancelled() {
+        JointRelease granted = release;
+        if (granted != null && !ended) {
+            granted.workCancelled();
+        }
+        end();
     }
 
     private void end() {
@@ -99,8 +133,13 @@ final class LockedSubscription {
             handle.cancel(true);
         }
         JointRelease granted = release;
-        if (granted != null) {
-            method.afterEnd(granted::workEnded);
+        if (granted == null) {
+            turn.end();
+        } else {
+            method.afterEnd(() -> {
+                granted.workEnded();
+                turn.end();
+            });
         }
     }
 
@@ -108,11 +147,16 @@ final class LockedSubscription {
         AnnotatedLock lock = granted.lock();
         lock.requireNotLost();
         if (call.releasesAfterTransaction()
-                && !transaction.endsWithin(call.invocation())
+                && !transaction.equals(EnclosingTransaction.NONE)
+                && !requiresNewTransaction()
                 && !call.annotatedLocks().isCovered(lock, outer)) {
-            transaction.keep(granted);
+            transaction.keep(granted, turn);
         }
-        Flux<Object> work = work(outer.with(lock.handle()));
+        Flux<Object> work = work(lock).doOnError(granted::workFailed);
+        if (call.operation().returnKind() == ReturnKind.FLUX
+                || call.operation().returnKind().isFlow()) {
+            work = work.doOnNext(element -> turn.emitted());
+        }
         if (!lock.failsWhenLost()) {
             return work;
         }
@@ -122,20 +166,29 @@ final class LockedSubscription {
                 .takeUntilOther(loss(lock));
     }
 
-    private Flux<Object> work(LockContext context) {
+    private boolean requiresNewTransaction() {
+        return SpringAfterTransaction.propagations(call.invocation())
+                .anyMatch(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    }
+
+    private Flux<Object> work(AnnotatedLock lock) {
+        LockContext context = outer.with(lock.handle());
         return Flux.from(subscriber -> {
                     try (LockContext.Scope scope = ContextSwitch.to(context)) {
-                        invoke(context).subscribe(subscriber);
+                        invoke(lock, context).subscribe(subscriber);
                     }
                 })
                 .contextWrite(carried -> carried.put(LockContext.class, context));
     }
 
-    private Flux<Object> invoke(LockContext context) {
+    private Flux<Object> invoke(AnnotatedLock lock, LockContext context) {
+        lock.completionPending(); // a cancellation does not stop the method, which may write before it returns
         try {
-            return flux(method.proceed(context));
+            return ended ? Flux.never() : flux(method.proceed(context));
         } catch (Throwable failure) {
             return Flux.error(failure);
+        } finally {
+            lock.completed();
         }
     }
 

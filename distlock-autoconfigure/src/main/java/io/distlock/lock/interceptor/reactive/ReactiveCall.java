@@ -1,15 +1,14 @@
 package io.distlock.lock.interceptor.reactive;
 
 import io.distlock.lock.LockContext;
-import io.distlock.lock.interceptor.call.ContextSwitch;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.operation.ReturnKind;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
+import org.reactivestreams.Subscriber;
+import reactor.core.Scannable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.context.ContextView;
 
 /**
  * Runs a method that returns a publisher: one lock and one call of the method for each subscription. The locks of a
@@ -17,12 +16,10 @@ import reactor.util.context.ContextView;
  *
  * <p>A reactive transaction that begins further in cannot be stopped at its commit from here. So a lost lock cancels the work at
  * once with FAIL as well as with INTERRUPT, which rolls that transaction back.
+ *
+ * @param threadTransactions null without Spring's transactions
  */
-public record ReactiveCall(LockedCall call) {
-
-    private static final boolean TRANSACTIONS = ClassUtils.isPresent(
-            "org.springframework.transaction.reactive.TransactionSynchronizationManager",
-            ReactiveCall.class.getClassLoader());
+public record ReactiveCall(LockedCall call, @Nullable ThreadBoundTransactions threadTransactions) {
 
     public Object run() {
         Flux<Object> work = locked(() -> new PublisherWork(call), LockContext::current);
@@ -33,21 +30,31 @@ public record ReactiveCall(LockedCall call) {
         return kind == ReturnKind.MONO ? Mono.error(failure) : Flux.error(failure);
     }
 
+    /** The call reenters the locks of the subscriber's context, or else those of the subscribing thread. */
     Flux<Object> locked(Supplier<LockedWork> work, Supplier<LockContext> locksOfThread) {
-        return Flux.deferContextual(context -> transaction().flatMapMany(transaction -> new LockedSubscription(
-                        call, transaction, outer(context, transaction, locksOfThread), work.get())
-                .run()));
+        return Flux.from(subscriber -> Flux.deferContextual(context -> transaction(subscriber)
+                        .flatMapMany(transaction -> {
+                            LockContext caller = context.<LockContext>getOrEmpty(LockContext.class)
+                                    .orElseGet(locksOfThread);
+                            return new LockedSubscription(call, transaction, caller, work.get()).run();
+                        }))
+                .subscribe(subscriber));
     }
 
-    private static Mono<ReactiveTransaction> transaction() {
-        return TRANSACTIONS ? SpringReactiveTransaction.current() : Mono.just(ReactiveTransaction.NONE);
+    private Mono<EnclosingTransaction> transaction(Subscriber<?> subscriber) {
+        ThreadBoundTransactions ofThreads = threadTransactions;
+        return ofThreads == null
+                ? Mono.just(EnclosingTransaction.NONE)
+                : SpringReactiveTransaction.current()
+                        .switchIfEmpty(Mono.fromSupplier(() -> ofThreads.current(() -> finalSubscriber(subscriber))));
     }
 
-    /** What the subscriber holds; a thread that subscribes and waits lends its own locks. */
-    private static LockContext outer(
-            ContextView context, ReactiveTransaction transaction, Supplier<LockContext> locksOfThread) {
-        LockContext outer = context.<LockContext>getOrEmpty(LockContext.class).orElseGet(locksOfThread);
-        return ContextSwitch.merge(outer, transaction.locks());
+    private static Object finalSubscriber(Subscriber<?> subscriber) {
+        Object last = subscriber;
+        for (Scannable next : Scannable.from(subscriber).actuals().toList()) {
+            last = next.isScanAvailable() ? next : last;
+        }
+        return last;
     }
 
     private record PublisherWork(LockedCall call) implements LockedWork {

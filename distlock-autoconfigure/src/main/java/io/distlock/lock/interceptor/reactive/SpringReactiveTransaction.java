@@ -1,44 +1,38 @@
 package io.distlock.lock.interceptor.reactive;
 
-import io.distlock.lock.LockContext;
 import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.call.JointRelease;
-import io.distlock.lock.interceptor.call.SpringAfterTransaction;
-import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.transaction.NoTransactionException;
-import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.reactive.TransactionContext;
+import org.springframework.transaction.reactive.TransactionContextManager;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import reactor.core.publisher.Mono;
 
-/** The transaction in Reactor's context; its resources carry the locks that wait for its end. */
-record SpringReactiveTransaction(TransactionSynchronizationManager manager) implements ReactiveTransaction {
+/** The transaction in Reactor's context. Its resources carry the locks that wait for its end. */
+record SpringReactiveTransaction(TransactionSynchronizationManager manager, TransactionLocks locks)
+        implements EnclosingTransaction {
 
-    private static final Object LOCKS = SpringReactiveTransaction.class;
+    /** Empty if there is none. */
+    static Mono<EnclosingTransaction> current() {
+        return TransactionContextManager.currentContext()
+                .filter(context -> context.getSynchronizations() != null && context.isActualTransactionActive())
+                .map(SpringReactiveTransaction::of)
+                .onErrorResume(NoTransactionException.class, none -> Mono.empty());
+    }
 
-    static Mono<ReactiveTransaction> current() {
-        return TransactionSynchronizationManager.forCurrentTransaction()
-                .filter(manager -> manager.isSynchronizationActive() && manager.isActualTransactionActive())
-                .<ReactiveTransaction>map(SpringReactiveTransaction::new)
-                .onErrorResume(NoTransactionException.class, none -> Mono.empty())
-                .defaultIfEmpty(NONE);
+    private static EnclosingTransaction of(TransactionContext context) {
+        synchronized (context) { // concurrent calls share its resources, which are not thread-safe
+            Object locks = context.getResources().computeIfAbsent(TransactionLocks.class, key -> new TransactionLocks());
+            return new SpringReactiveTransaction(
+                    new TransactionSynchronizationManager(context), (TransactionLocks) locks);
+        }
     }
 
     @Override
-    public LockContext locks() {
-        return manager.getResource(LOCKS) instanceof LockContext locks ? locks : LockContext.empty();
-    }
-
-    @Override
-    public boolean endsWithin(MethodInvocation invocation) {
-        return SpringAfterTransaction.propagations(invocation)
-                .anyMatch(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-    }
-
-    @Override
-    public void keep(JointRelease release) {
+    public void keep(JointRelease release, TransactionLocks.Turn turn) {
         AnnotatedLock lock = release.lock();
-        manager.registerSynchronization(new TransactionSynchronization() {
+        TransactionSynchronization synchronization = new TransactionSynchronization() {
             @Override
             public Mono<Void> beforeCommit(boolean readOnly) {
                 return Mono.fromRunnable(lock::requireNotLost);
@@ -47,19 +41,15 @@ record SpringReactiveTransaction(TransactionSynchronizationManager manager) impl
             @Override
             public Mono<Void> afterCompletion(int status) {
                 return Mono.fromRunnable(() -> {
-                    replace(locks().without(lock.handle()));
+                    locks.remove(lock.handle());
                     release.transactionEnded();
                 });
             }
-        });
-        release.transactionBegun();
-        replace(locks().with(lock.handle()));
-    }
-
-    private void replace(LockContext locks) {
-        manager.unbindResourceIfPossible(LOCKS);
-        if (!locks.handles().isEmpty()) {
-            manager.bindResource(LOCKS, locks);
+        };
+        synchronized (locks) { // concurrent calls share the synchronizations too
+            manager.registerSynchronization(synchronization);
+            release.transactionBegun();
+            turn.keep(lock.handle());
         }
     }
 }
