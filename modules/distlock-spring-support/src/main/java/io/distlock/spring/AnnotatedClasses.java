@@ -4,13 +4,14 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the few classes that have an annotation, by itself or through another one, on themselves, on a method, or on anything that they
+ * Finds the few classes that have an annotation, by itself or through another one, on themselves, a method, a constructor, or anything that they
  * inherit. Proxies and checks look at each bean of an application: only these classes have to be searched method by method. What was found
  * of a class is kept while there is memory for it, so that what many inherit is read once. Thread-safe.
  */
@@ -75,9 +76,17 @@ public final class AnnotatedClasses {
                     return true;
                 }
             }
-            return false;
+            return isOnConstructor(type);
         } catch (RuntimeException | LinkageError e) {
             return true; // a class that its methods or annotations name is missing; who searches them says so
+        }
+    }
+
+    private boolean isOnConstructor(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredConstructors()).anyMatch(this::isOn);
+        } catch (LinkageError e) {
+            return false; // a constructor for an optional dependency, which a bean from a factory method may have
         }
     }
 

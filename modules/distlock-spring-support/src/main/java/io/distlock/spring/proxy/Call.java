@@ -1,0 +1,25 @@
+package io.distlock.spring.proxy;
+
+import java.util.List;
+
+/**
+ * A method call in bytecode. Creating a lambda or a method reference counts as a call of its implementation.
+ *
+ * @param owner the internal name of the class that the instruction names
+ * @param signature the name and descriptor of the method
+ * @param virtual whether the class of the receiver selects the implementation
+ * @param deferred whether this is a lambda or a method reference
+ * @param origins for each slot of the receiver and the arguments, the caller's local variable that supplies it, {@link #OUTER} or {@link
+ *     #UNKNOWN}
+ */
+record Call(String owner, String signature, boolean virtual, boolean deferred, List<Integer> origins) {
+
+    static final int UNKNOWN = -1;
+
+    /** The enclosing instance of an inner class. */
+    static final int OUTER = -2;
+
+    String name() {
+        return signature.substring(0, signature.indexOf('('));
+    }
+}

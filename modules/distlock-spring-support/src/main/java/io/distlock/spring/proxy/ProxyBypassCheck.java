@@ -1,0 +1,252 @@
+package io.distlock.spring.proxy;
+
+import io.distlock.spring.ConfigurationException;
+import io.distlock.spring.LaterBeans;
+import io.distlock.spring.proxy.Callbacks.Callback;
+import io.distlock.spring.settings.StrictMode;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/**
+ * Reports annotated methods that run without their proxy: lifecycle callbacks, jobs and listeners in a circular reference, methods of beans
+ * that have no proxy, and self-invocation. Inspects only beans that have the annotation, each of them once. Thread-safe.
+ */
+public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
+
+    private static final Log logger = LogFactory.getLog(ProxyBypassCheck.class);
+    private static final List<String> TCC_PHASES = List.of("io.distlock.txn.tcc.Confirm", "io.distlock.txn.tcc.Cancel");
+
+    private final ProxiedAnnotation annotation;
+    private final ConfigurableListableBeanFactory beans;
+    private final Findings findings;
+    private final Set<Bean> checkedBeans = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> checkedTypes = ConcurrentHashMap.newKeySet();
+    private final Queue<Runnable> afterStartup = new ConcurrentLinkedQueue<>();
+    private volatile boolean started;
+
+    private record Bean(String name, Class<?> type) {}
+
+    public ProxyBypassCheck(ProxiedAnnotation annotation, ConfigurableListableBeanFactory beans, StrictMode strict) {
+        this.annotation = annotation;
+        this.beans = beans;
+        this.findings = new Findings(annotation.type(), strict);
+    }
+
+    /** After the proxies are created. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    /** Checks the callbacks now, so that strict mode rejects an init method before it runs. */
+    @Override
+    public Object postProcessBeforeInitialization(Object instance, String name) {
+        if (annotation.isCandidate(instance.getClass()) && !AopUtils.isAopProxy(instance)) {
+            Bean bean = new Bean(name, ClassUtils.getUserClass(instance));
+            if (!checkedBeans.contains(bean)) {
+                inspect(bean.type(), () -> checkCallbacks(bean.type(), callbacksOf(bean)));
+            }
+        }
+        return instance;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object instance, String name) {
+        if (instance instanceof Advised proxy && !proxy.getTargetSource().isStatic()) {
+            return instance; // its target is checked as a bean of its own
+        }
+        Class<?> type = AopProxyUtils.ultimateTargetClass(instance);
+        if (annotation.isCandidate(type)) {
+            Bean bean = new Bean(name, ClassUtils.getUserClass(type));
+            if (!started) {
+                afterStartup.add(() -> check(bean, instance));
+            } else {
+                check(bean, instance);
+            }
+        }
+        return instance;
+    }
+
+    /** Only the finished singleton shows whether a bean received its proxy through a circular reference, or has none. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        started = true;
+        for (Runnable check = afterStartup.poll(); check != null; check = afterStartup.poll()) {
+            check.run();
+        }
+        for (Class<?> type : LaterBeans.types(beans)) {
+            if (annotation.isCandidate(type)) {
+                inspect(type, () -> {
+                    List<Callback> callbacks = Callbacks.of(type);
+                    checkCallbacks(type, callbacks);
+                    checkType(type, callbacks);
+                });
+            }
+        }
+        for (String name : beans.getSingletonNames()) {
+            Object singleton = beans.containsBeanDefinition(name) ? null : beans.getSingleton(name);
+            if (singleton != null && annotation.isCandidate(singleton.getClass()) && !AopUtils.isAopProxy(singleton)) {
+                inspect(singleton.getClass(), () -> checkRegisteredSingleton(name, singleton.getClass()));
+            }
+        }
+    }
+
+    /** A class that cannot be inspected, for example because it names a missing optional dependency, must not fail startup. */
+    private static void inspect(Class<?> type, Runnable check) {
+        try {
+            check.run();
+        } catch (ConfigurationException rejected) {
+            throw rejected;
+        } catch (RuntimeException | LinkageError e) {
+            logger.debug("Cannot inspect " + type.getName(), e);
+        }
+    }
+
+    private void check(Bean bean, Object instance) {
+        if (!checkedBeans.contains(bean)) {
+            inspect(bean.type(), () -> {
+                checkProxy(bean, instance);
+                checkType(bean.type(), callbacksOf(bean));
+            });
+            checkedBeans.add(bean);
+        }
+    }
+
+    private void checkProxy(Bean bean, Object instance) {
+        if (!AopUtils.isAopProxy(instance)) {
+            checkWithoutProxy(bean);
+        } else if (AopUtils.isJdkDynamicProxy(instance)) {
+            checkTccPhases(bean.type());
+        } else {
+            checkVisibility(bean.type());
+        }
+    }
+
+    private List<Callback> callbacksOf(Bean bean) {
+        List<Callback> callbacks = new ArrayList<>(Callbacks.of(bean.type()));
+        if (beans.containsBeanDefinition(bean.name())
+                && beans.getMergedBeanDefinition(bean.name()) instanceof AbstractBeanDefinition definition) {
+            callbacks.addAll(Callbacks.of(bean.type(), definition));
+        }
+        return callbacks;
+    }
+
+    /** An annotation on the class is not meant for its callbacks. */
+    private void checkCallbacks(Class<?> type, List<Callback> callbacks) {
+        for (Callback callback : callbacks) {
+            Method method = callback.method();
+            if (AnnotatedElementUtils.hasAnnotation(method, annotation.type())
+                    && annotation.isLost(type, method, null)) {
+                String problem =
+                        "has no effect when it is called as %s, which bypasses the proxy".formatted(callback.role());
+                if (callback.declared()) {
+                    findings.report(method, problem, callback.remedy());
+                } else {
+                    findings.warn(method, problem, callback.remedy());
+                }
+            }
+        }
+    }
+
+    private void checkType(Class<?> type, List<Callback> callbacks) {
+        if (checkedTypes.contains(type)) {
+            return;
+        }
+        annotation.checkDeclarations(type, findings);
+        List<Callback> fallbacks = annotation.fallbackMethods(type).stream()
+                .map(method -> new Callback(method, "a fallback method", "Let the fallback call another bean.", false))
+                .toList();
+        checkCallbacks(type, fallbacks);
+        Set<Method> unproxied = Stream.concat(callbacks.stream(), fallbacks.stream())
+                .map(Callback::method)
+                .collect(Collectors.toSet());
+        new SelfInvocationCheck(annotation, type, unproxied).reportTo(findings);
+        checkedTypes.add(type);
+    }
+
+    private void checkWithoutProxy(Bean bean) {
+        // for a lazy bean that is still in creation, getSingleton would create an early reference
+        Object singleton = beans.containsSingleton(bean.name()) ? beans.getSingleton(bean.name()) : null;
+        boolean neverProxied = bean.type().isInstance(singleton) && !AopUtils.isAopProxy(singleton);
+        for (Method method : annotatedMethods(bean.type())) {
+            if (neverProxied) {
+                findings.report(
+                        method,
+                        "has no effect, because Spring creates no proxy for bean '%s'".formatted(bean.name()),
+                        "Move the method to a bean that is neither advice nor infrastructure.");
+            } else {
+                Listeners.registration(method, beans)
+                        .ifPresent(listener -> findings.report(
+                                method,
+                                "has no effect when it is called for @%s: bean '%s' is part of a circular reference, so Spring registered it without its proxy"
+                                        .formatted(listener, bean.name()),
+                                "Add @Lazy where the bean is injected, or remove the cycle."));
+            }
+        }
+    }
+
+    /** Confirm and cancel methods need not be in an interface, so they are called on the target of a JDK proxy. */
+    private void checkTccPhases(Class<?> type) {
+        for (Method method : annotatedMethods(type)) {
+            MergedAnnotations present = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+            if (TCC_PHASES.stream().anyMatch(present::isPresent)) {
+                findings.report(
+                        method,
+                        "has no effect when it is called to confirm or cancel a branch, which bypasses a JDK proxy",
+                        "Set spring.aop.proxy-target-class to true.");
+            }
+        }
+    }
+
+    private void checkVisibility(Class<?> type) {
+        for (Method method : annotatedMethods(type)) {
+            if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
+                    && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
+                findings.report(
+                        method,
+                        "has no effect, because the proxy of %s cannot override a package-private method of another package"
+                                .formatted(type.getName()),
+                        "Make the method public or protected.");
+            }
+        }
+    }
+
+    /** Only warns, because tests register mocks in this way. */
+    private void checkRegisteredSingleton(String name, Class<?> type) {
+        for (Method method : annotatedMethods(type)) {
+            findings.warn(
+                    method,
+                    "has no effect, because bean '%s' was registered as a finished object and has no proxy"
+                            .formatted(name),
+                    "Replace registerSingleton with registerBean or a @Bean method.");
+        }
+    }
+
+    private Set<Method> annotatedMethods(Class<?> type) {
+        return MethodIntrospector.selectMethods(type, (MethodFilter) method -> annotation.isLost(type, method, null));
+    }
+}

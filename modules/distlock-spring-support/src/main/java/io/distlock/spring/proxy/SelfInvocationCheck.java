@@ -1,0 +1,104 @@
+package io.distlock.spring.proxy;
+
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/**
+ * Reports annotated methods that a bean calls on {@code this}. It only warns, because a caller in another class may already hold the lock
+ * or transaction. Confined to one thread.
+ */
+final class SelfInvocationCheck {
+
+    private final ProxiedAnnotation annotation;
+    private final Class<?> type;
+    private final Set<Method> callbacks;
+    private final SelfCalls calls;
+
+    /** @param callbacks the methods that are called on the bean itself instead of its proxy */
+    SelfInvocationCheck(ProxiedAnnotation annotation, Class<?> type, Set<Method> callbacks) {
+        this.annotation = annotation;
+        this.type = type;
+        this.callbacks = callbacks;
+        this.calls = new SelfCalls(type);
+    }
+
+    void reportTo(Findings findings) {
+        Map<Method, Set<String>> callers = new TreeMap<>(Comparator.comparing(Method::toString));
+        for (Executable entry : entryPoints()) {
+            Method caller = entry instanceof Method method ? method : null;
+            SelfCalls.Result result = calls.from(entry, method -> isLost(method, caller));
+            for (SelfCalls.Target target : result.targets()) {
+                if (result.otherCalls().stream().noneMatch(call -> mayCover(call, target))) {
+                    callers.computeIfAbsent(target.method(), method -> new TreeSet<>())
+                            .add(caller == null ? "the constructor" : caller.getName() + "()");
+                }
+            }
+        }
+        callers.forEach((method, names) -> findings.warn(
+                method,
+                "has no effect when it is called from %s, because self-invocation bypasses the proxy"
+                        .formatted(String.join(", ", names)),
+                "Move the method to another bean, or call it through a @Lazy reference to this bean."));
+    }
+
+    private List<Executable> entryPoints() {
+        List<Executable> entries = new ArrayList<>(List.of(type.getDeclaredConstructors()));
+        Set<Executable> helpers = calls.helpers();
+        for (Method method : calls.methods()) {
+            if (callbacks.contains(method) || (isProxied(method) && !isHelper(method, helpers))) {
+                entries.add(method);
+            }
+        }
+        return entries;
+    }
+
+    /** A private or final method runs on the proxy instance, so the proxy intercepts the calls that it makes. */
+    private boolean isProxied(Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC)) == 0
+                && !method.isSynthetic()
+                && AopUtils.getMostSpecificMethod(method, type).equals(method);
+    }
+
+    private boolean isHelper(Method method, Set<Executable> helpers) {
+        return !Modifier.isPublic(method.getModifiers())
+                && helpers.contains(method)
+                && !isAnnotated(method)
+                && !Listeners.isListener(method);
+    }
+
+    /** An annotation on the class also applies to accessors, so it counts only for the work of jobs and listeners. */
+    private boolean isLost(Method method, @Nullable Method caller) {
+        return annotation.isLost(type, method, caller)
+                && (isAnnotated(method) || (caller != null && Listeners.isListener(caller)));
+    }
+
+    private boolean isAnnotated(Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, annotation.type());
+    }
+
+    /** Whether the call is the programmatic equivalent, or may run a lambda under the same annotation of another bean. */
+    private boolean mayCover(Call call, SelfCalls.Target target) {
+        Class<?> owner = calls.load(call.owner()).orElse(Object.class);
+        if (annotation.isEquivalent(owner, call.name())) {
+            return true;
+        }
+        return target.deferred()
+                && annotation.isCandidate(owner)
+                && Stream.of(owner.getMethods(), owner.getDeclaredMethods())
+                        .flatMap(Stream::of)
+                        .anyMatch(other ->
+                                other.getName().equals(call.name()) && !annotation.isLost(type, target.method(), other));
+    }
+}
