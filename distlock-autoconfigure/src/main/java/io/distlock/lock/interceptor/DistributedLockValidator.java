@@ -7,9 +7,11 @@ import io.distlock.lock.interceptor.operation.LockPointcut;
 import io.distlock.lock.interceptor.operation.MethodRules;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
+import io.distlock.spring.proxy.ProxyBypassCheck;
 import io.distlock.spring.settings.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +31,8 @@ import org.springframework.core.Ordered;
 
 /**
  * Checks annotated methods of each bean when it is created, so that a method that would run without its lock stops the start. When all
- * beans are there, checks that the stores which annotations name exist, and the methods of beans that are created later. Thread-safe.
+ * beans are there, checks that the stores which annotations name exist, and the methods of beans that are created later. Runs the
+ * {@link ProxyBypassCheck} for locks. Thread-safe.
  */
 public final class DistributedLockValidator
         implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, Ordered {
@@ -41,6 +44,7 @@ public final class DistributedLockValidator
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Map<String, Method> withoutProxy = new ConcurrentHashMap<>();
     private @Nullable ConfigurableListableBeanFactory beans;
+    private @Nullable ProxyBypassCheck bypasses;
     private volatile boolean allStoresAreThere;
 
     private record Need(String store, LockMode mode) {}
@@ -53,7 +57,10 @@ public final class DistributedLockValidator
 
     @Override
     public void setBeanFactory(BeanFactory factory) {
-        beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
+        if (factory instanceof ConfigurableListableBeanFactory all) {
+            beans = all;
+            bypasses = new ProxyBypassCheck(new LockAnnotation(this::operationsOf, all::resolveEmbeddedValue), all, strict);
+        }
     }
 
     /** The names of the locks of all annotated methods that were checked. */
@@ -76,7 +83,7 @@ public final class DistributedLockValidator
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
         checkedMethods(bean);
-        return bean;
+        return bypasses == null ? bean : bypasses.postProcessBeforeInitialization(bean, beanName);
     }
 
     /** @throws DistributedLockConfigurationException if the proxy of the bean does not reach an annotated method */
@@ -93,7 +100,7 @@ public final class DistributedLockValidator
                 withoutProxy.put(beanName, method); // one in a circle of beans has got it before
             }
         }
-        return bean;
+        return bypasses == null ? bean : bypasses.postProcessAfterInitialization(bean, beanName);
     }
 
     /** Not before, as a store may be a bean that needs the one with the annotation. */
@@ -108,6 +115,9 @@ public final class DistributedLockValidator
             for (Class<?> type : LaterBeans.types(beans)) {
                 methodsOf(type);
             }
+        }
+        if (bypasses != null) {
+            bypasses.afterSingletonsInstantiated();
         }
         withoutProxy.clear();
     }
@@ -145,6 +155,12 @@ public final class DistributedLockValidator
             annotatedMethods.put(type, known);
         }
         return known;
+    }
+
+    private List<LockOperation> operationsOf(Class<?> type) {
+        return methodsOf(type).stream()
+                .map(method -> advisor.get().operations().get(method, type))
+                .toList();
     }
 
     private void note(LockOperation operation) {

@@ -24,8 +24,8 @@ import org.springframework.core.env.Environment;
 class LockTestConfiguration {
 
     @Bean
-    static DistributedLockValidator validator(ObjectProvider<DistributedLockAdvisor> advisor) {
-        return new DistributedLockValidator(advisor::getObject, new StrictMode(false));
+    static DistributedLockValidator validator(ObjectProvider<DistributedLockAdvisor> advisor, Environment environment) {
+        return new DistributedLockValidator(advisor::getObject, StrictMode.of(environment));
     }
 
     @Bean

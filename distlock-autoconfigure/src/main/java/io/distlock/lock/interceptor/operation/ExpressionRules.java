@@ -24,6 +24,9 @@ import org.springframework.expression.spel.ast.VariableReference;
  */
 record ExpressionRules(Method method, String attribute, String text, MethodParameters parameters) {
 
+    private static final String CONTEXT_VALUES = "To use a value from a bean or a context holder, such as the tenant, pass it as an"
+            + " argument, or acquire LockRequest.of(name, tenant, id) with LockManager. ";
+
     void check(SpelNode root) {
         checkTree(root, false, false);
     }
@@ -45,15 +48,15 @@ record ExpressionRules(Method method, String attribute, String text, MethodParam
 
     private void checkNode(SpelNode node, boolean onTarget, boolean inIteration) {
         if (node instanceof TypeReference) {
-            throw refused("types");
+            throw refused("types", CONTEXT_VALUES);
         } else if (node instanceof ConstructorReference) {
-            throw refused("constructors");
+            throw refused("constructors", "");
         } else if (node instanceof BeanReference) {
-            throw refused("beans");
+            throw refused("beans", CONTEXT_VALUES);
         } else if (node instanceof FunctionReference) {
-            throw refused("functions");
+            throw refused("functions", "");
         } else if (node instanceof Assign || node instanceof OpInc || node instanceof OpDec) {
-            throw refused("assignments");
+            throw refused("assignments", "");
         } else if (node instanceof VariableReference) {
             checkVariable(node.toStringAST().substring(1), inIteration);
         } else if (!onTarget && (node instanceof PropertyOrFieldReference || node instanceof MethodReference)) {
@@ -73,11 +76,11 @@ record ExpressionRules(Method method, String attribute, String text, MethodParam
         }
     }
 
-    private DistributedLockConfigurationException refused(String what) {
+    private DistributedLockConfigurationException refused(String what, String advice) {
         return new DistributedLockConfigurationException(
                 method,
                 "%s = \"%s\" uses %s, which are not allowed in lock expressions".formatted(attribute, text, what),
-                "Use properties and methods of the arguments only. " + parameters.help());
+                "Use properties and methods of the arguments only. " + advice + parameters.help());
     }
 
     private String problem(String problem) {

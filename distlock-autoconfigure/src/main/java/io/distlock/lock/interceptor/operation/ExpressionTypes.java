@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,10 +41,20 @@ record ExpressionTypes(Method method, String attribute, String text, MethodParam
                 check(root.getChild(i));
             }
         }
-        return typeOf(root);
+        return typeOf(root, root.getChildCount(), this::tellMissing);
     }
 
-    private ResolvableType typeOf(SpelNode node) {
+    /** Type of a node, {@link ResolvableType#NONE} if it is unknown. Reports nothing. */
+    ResolvableType declaredType(SpelNode node) {
+        return declaredType(node, node.getChildCount());
+    }
+
+    /** Type of the first steps of a path such as {@code #order.customer.id}. */
+    ResolvableType declaredType(SpelNode node, int steps) {
+        return typeOf(node, steps, (property, type) -> {});
+    }
+
+    private ResolvableType typeOf(SpelNode node, int steps, BiConsumer<String, Class<?>> missing) {
         if (node instanceof VariableReference) {
             return parameters
                     .index(node.toStringAST().substring(1))
@@ -53,23 +64,23 @@ record ExpressionTypes(Method method, String attribute, String text, MethodParam
         if (!(node instanceof CompoundExpression)) {
             return ResolvableType.NONE;
         }
-        ResolvableType type = typeOf(node.getChild(0));
-        for (int i = 1; i < node.getChildCount() && type != ResolvableType.NONE; i++) {
+        ResolvableType type = typeOf(node.getChild(0), node.getChild(0).getChildCount(), missing);
+        for (int i = 1; i < steps && type != ResolvableType.NONE; i++) {
             type = node.getChild(i) instanceof PropertyOrFieldReference property
-                    ? typeOf(property.getName(), type)
+                    ? typeOf(property.getName(), type, missing)
                     : ResolvableType.NONE;
         }
         return type;
     }
 
-    private ResolvableType typeOf(String property, ResolvableType owner) {
+    private ResolvableType typeOf(String property, ResolvableType owner, BiConsumer<String, Class<?>> missing) {
         Class<?> type = owner.toClass();
         if (type.isArray() || type == Object.class || type == Optional.class) {
             return ResolvableType.NONE;
         }
         Optional<ResolvableType> found = PROPERTIES.find(property, owner);
         if (found.isEmpty() && !Modifier.isAbstract(type.getModifiers())) {
-            tellMissing(property, type);
+            missing.accept(property, type);
         }
         return found.map(ExpressionTypes::known).orElse(ResolvableType.NONE);
     }

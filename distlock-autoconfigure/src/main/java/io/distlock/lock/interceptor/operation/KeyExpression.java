@@ -31,7 +31,7 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The expression that gives a key of a call, or several. */
-public record KeyExpression(MethodExpression expression) {
+public record KeyExpression(MethodExpression expression, IdentityKeyCheck identities) {
 
     /** More parts cannot fit into a key, see {@link LockKey}. */
     private static final int PARTS_MAX = 256;
@@ -62,6 +62,10 @@ public record KeyExpression(MethodExpression expression) {
         if (!mayBeKey(expression.type())) {
             throw expression.refusal("Use a property that identifies it: " + KEY_TYPES + ".");
         }
+    }
+
+    public KeyExpression(MethodExpression expression) {
+        this(expression, expression.newIdentityCheck());
     }
 
     /** Whether there may be values of the type that make a key; an interface may be that of an enum. */
@@ -135,7 +139,9 @@ public record KeyExpression(MethodExpression expression) {
     /** A null inside the expression, such as the order in {@code #order.sku}, is a missing key. */
     private @Nullable Object evaluate(@Nullable Object[] arguments) {
         try {
-            return expression.evaluate(arguments);
+            Object key = expression.evaluate(arguments);
+            identities.checkKey(key, arguments);
+            return key;
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof SpelEvaluationException cause && NULL_ACCESS.contains(cause.getMessageCode())) {
                 throw new InvalidLockKeyException(String.valueOf(e.getMessage()), cause);

@@ -50,7 +50,9 @@ public final class LockOperationSource {
         LockOperation operation = operations.get(key);
         if (operation == null) {
             // not computeIfAbsent: settings may create beans, which may come back here
-            operation = resolve(specific(method, targetClass), targetClass);
+            Method specific = specific(method, targetClass);
+            LockOperation shared = operations.get(new MethodClassKey(specific, targetClass));
+            operation = shared == null ? resolve(specific, targetClass) : shared;
             operations.put(key, operation);
         }
         return operation;

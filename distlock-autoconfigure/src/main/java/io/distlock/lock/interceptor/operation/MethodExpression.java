@@ -22,8 +22,7 @@ public final class MethodExpression {
 
     private static final SpelExpressionParser PARSER = new SpelExpressionParser();
 
-    private final Method method;
-    private final String attribute;
+    private final ExpressionTypes types;
     private final SpelExpression expression;
     private final ResolvableType type;
 
@@ -35,13 +34,8 @@ public final class MethodExpression {
             SimpleEvaluationContext.forReadOnlyDataBinding().withInstanceMethods();
 
     private MethodExpression(
-            Method method,
-            String attribute,
-            SpelExpression expression,
-            ResolvableType type,
-            Map<String, Integer> variables) {
-        this.method = method;
-        this.attribute = attribute;
+            ExpressionTypes types, SpelExpression expression, ResolvableType type, Map<String, Integer> variables) {
+        this.types = types;
         this.expression = expression;
         this.type = type;
         this.variables = variables;
@@ -60,10 +54,11 @@ public final class MethodExpression {
                     e);
         }
         new ExpressionRules(method, attribute, text, parameters).check(expression.getAST());
-        ResolvableType type = new ExpressionTypes(method, attribute, text, parameters).check(expression.getAST());
+        ExpressionTypes types = new ExpressionTypes(method, attribute, text, parameters);
+        ResolvableType type = types.check(expression.getAST());
         Map<String, Integer> variables = new HashMap<>();
         addVariables(expression.getAST(), parameters, variables);
-        return new MethodExpression(method, attribute, expression, type, variables);
+        return new MethodExpression(types, expression, type, variables);
     }
 
     private static void addVariables(SpelNode node, MethodParameters parameters, Map<String, Integer> variables) {
@@ -81,10 +76,14 @@ public final class MethodExpression {
         return type;
     }
 
+    IdentityKeyCheck newIdentityCheck() {
+        return new IdentityKeyCheck(expression.getAST(), types);
+    }
+
     /** Says that it can never give what is needed. */
     DistributedLockConfigurationException refusal(String action) {
         return new DistributedLockConfigurationException(
-                method, "%s = \"%s\" gives %s".formatted(attribute, expression.getExpressionString(), type), action);
+                types.method(), "%s = \"%s\" gives %s".formatted(types.attribute(), types.text(), type), action);
     }
 
     /** @throws IllegalArgumentException if the evaluation fails for these arguments */
@@ -106,8 +105,8 @@ public final class MethodExpression {
     public String toString() {
         return "%s \"%s\" of @DistributedLock on %s"
                 .formatted(
-                        attribute,
-                        expression.getExpressionString(),
-                        DistributedLockConfigurationException.describe(method));
+                        types.attribute(),
+                        types.text(),
+                        DistributedLockConfigurationException.describe(types.method()));
     }
 }

@@ -1,0 +1,143 @@
+package io.distlock.lock.interceptor;
+
+import io.distlock.lock.DistributedLock;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.LockMode;
+import io.distlock.lock.VersionManager;
+import io.distlock.lock.concurrent.ThreadLocks;
+import io.distlock.lock.interceptor.operation.LockOperation;
+import io.distlock.lock.interceptor.operation.LockPointcut;
+import io.distlock.spring.proxy.ComposedAnnotations;
+import io.distlock.spring.proxy.ComposedAnnotations.Conflict;
+import io.distlock.spring.proxy.Findings;
+import io.distlock.spring.proxy.ProxiedAnnotation;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.StringValueResolver;
+
+/** Determines when a {@link DistributedLock} has no effect. Thread-safe. */
+final class LockAnnotation implements ProxiedAnnotation {
+
+    private static final String TWO_LOCKS =
+            "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager.";
+
+    private final Function<Class<?>, List<LockOperation>> operations;
+    private final StringValueResolver placeholders;
+
+    /** @param operations returns the operations of the annotated methods of a class */
+    LockAnnotation(Function<Class<?>, List<LockOperation>> operations, StringValueResolver placeholders) {
+        this.operations = operations;
+        this.placeholders = placeholders;
+    }
+
+    @Override
+    public Class<? extends Annotation> type() {
+        return DistributedLock.class;
+    }
+
+    @Override
+    public boolean isCandidate(Class<?> beanType) {
+        return LockPointcut.isCandidate(beanType);
+    }
+
+    @Override
+    public boolean isLost(Class<?> beanType, Method method, @Nullable Method caller) {
+        Optional<DistributedLock> needed = lockOf(method);
+        Optional<DistributedLock> held = Optional.ofNullable(caller).flatMap(LockAnnotation::lockOf);
+        return needed.isPresent() && (held.isEmpty() || !covers(held.get(), needed.get()));
+    }
+
+    @Override
+    public boolean isEquivalent(Class<?> owner, String methodName) {
+        return LockManager.class.isAssignableFrom(owner)
+                || VersionManager.class.isAssignableFrom(owner)
+                || owner.getPackageName().equals(ThreadLocks.class.getPackageName());
+    }
+
+    @Override
+    public List<Method> fallbackMethods(Class<?> beanType) {
+        return operations.apply(beanType).stream()
+                .flatMap(operation -> operation.fallback().stream())
+                .toList();
+    }
+
+    @Override
+    public void checkDeclarations(Class<?> beanType, Findings findings) {
+        ComposedAnnotations<DistributedLock> composed = new ComposedAnnotations<>(DistributedLock.class, findings);
+        List<LockOperation> all = operations.apply(beanType);
+        for (LockOperation operation : all) {
+            composed.conflicts(operation.method()).forEach(conflict -> check(operation.method(), conflict, findings));
+            composed.checkAttributes(operation.method());
+            Stream.concat(operation.key().stream(), operation.keys().stream())
+                    .forEach(key -> key.identities().checkDeclaredTypes(findings));
+        }
+        composed.checkConstructors(beanType);
+        checkClass(beanType, !all.isEmpty(), findings);
+    }
+
+    private void check(Method method, Conflict<DistributedLock> conflict, Findings findings) {
+        DistributedLock used = conflict.used().synthesize();
+        DistributedLock ignored = conflict.ignored().synthesize();
+        boolean otherName = !name(used).equals(name(ignored));
+        if (otherName && conflict.isOnOneElement()) {
+            findings.report(method, conflict.describe(), TWO_LOCKS);
+        } else if (otherName || (hasKey(used) && !keys(used).containsAll(keys(ignored)))) {
+            findings.warn(method, conflict.describe(), TWO_LOCKS);
+        }
+    }
+
+    /** A class whose methods have locks may carry a composed annotation for its other meta-annotations. */
+    private static void checkClass(Class<?> beanType, boolean hasLocks, Findings findings) {
+        MergedAnnotation<DistributedLock> found =
+                MergedAnnotations.from(beanType, SearchStrategy.TYPE_HIERARCHY).get(DistributedLock.class);
+        if (found.isPresent()) {
+            String problem = "has no effect, because it applies only to methods";
+            String remedy = "Move @%s to each method that needs the lock."
+                    .formatted(found.getRoot().getType().getSimpleName());
+            if (hasLocks) {
+                findings.warn(beanType, problem, remedy);
+            } else {
+                findings.report(beanType, problem, remedy);
+            }
+        }
+    }
+
+    /** Key expressions over different parameters cannot be compared, so they are assumed to agree. */
+    private boolean covers(DistributedLock held, DistributedLock needed) {
+        boolean strongEnough = held.mode() == needed.mode() || (excludes(held) && needed.mode() != LockMode.OPTIMISTIC);
+        return name(held).equals(name(needed)) && hasKey(held) == hasKey(needed) && strongEnough;
+    }
+
+    private String name(DistributedLock lock) {
+        String name = lock.name().isEmpty() ? lock.value() : lock.name();
+        try {
+            return String.valueOf(placeholders.resolveStringValue(name)).strip();
+        } catch (IllegalArgumentException e) {
+            return name; // an annotation that is hidden or overridden needs no value for its placeholder
+        }
+    }
+
+    private static boolean excludes(DistributedLock lock) {
+        return lock.mode() == LockMode.EXCLUSIVE || lock.mode() == LockMode.WRITE;
+    }
+
+    private static boolean hasKey(DistributedLock lock) {
+        return !keys(lock).isEmpty();
+    }
+
+    private static List<String> keys(DistributedLock lock) {
+        return lock.key().isEmpty() ? List.of(lock.keys()) : List.of(lock.key());
+    }
+
+    private static Optional<DistributedLock> lockOf(Method method) {
+        return LockPointcut.annotationOf(method).map(MergedAnnotation::synthesize);
+    }
+}

@@ -1,0 +1,757 @@
+package io.distlock.lock.interceptor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.distlock.lock.DistributedLock;
+import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.LockMode;
+import io.distlock.lock.LockRequest;
+import io.distlock.lock.OnBusy;
+import io.distlock.lock.interceptor.elsewhere.HiddenWork;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.OverridingClassLoader;
+import org.springframework.core.annotation.AliasFor;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.annotation.ServiceActivator;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** Reports of locks that are never acquired, and their absence for correct code. */
+class IneffectiveLockTests {
+
+    private static final long DAY = 86_400_000;
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock");
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @BeforeEach
+    void listen() {
+        log.start();
+        logger.addAppender(log);
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.detachAppender(log);
+    }
+
+    static Stream<Arguments> certainMistakes() {
+        return Stream.of(
+                arguments(Seeding.class, "Seeding.seed() has no effect when it is called as a @PostConstruct method"),
+                arguments(LazySeeding.class, "@PostConstruct"),
+                arguments(Flushing.class, "a @PreDestroy method"),
+                arguments(Initializing.class, "a callback of InitializingBean"),
+                arguments(Disposing.class, "a callback of DisposableBean"),
+                arguments(Named.class, "a callback of BeanNameAware"),
+                arguments(Injected.class, "an injection method"),
+                arguments(WithInitMethod.class, "an init method"),
+                arguments(WithDestroyMethod.class, "a destroy method"),
+                arguments(JobInCycle.class, "@Scheduled: bean 'ineffectiveLockTests.JobInCycle' is part of a circular"),
+                arguments(ActivatorInCycle.class, "@ServiceActivator"),
+                arguments(InheritsHiddenWork.class, "package-private method of another package"),
+                arguments(TwoLocks.class, "@DistributedLock applies, and @StockLock is ignored"),
+                arguments(OnClass.class, "applies only to methods"),
+                arguments(OnInterface.class, "applies only to methods"),
+                arguments(OnConstructor.class, "cannot intercept a constructor"),
+                arguments(FinalIdentityKey.class, "uses the identity of"),
+                arguments(EnumHashKey.class, "uses the identity of java.lang.Thread$State"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("certainMistakes")
+    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, String message) {
+        Application.start(bean).close();
+
+        assertThat(warnings()).singleElement().asString().contains(message);
+        assertThatThrownBy(() -> strict(bean).close()).hasStackTraceContaining(message);
+    }
+
+    static Stream<Arguments> probableMistakes() {
+        return Stream.of(
+                arguments(Closing.class, "an inferred destroy method"),
+                arguments(RegistersSingleton.class, "registered as a finished object"),
+                arguments(LockedFallback.class, "a fallback method"),
+                arguments(FromTwoInterfaces.class, "is ignored"),
+                arguments(LostKey.class, "@StockLock is ignored with its key"),
+                arguments(WithoutAlias.class, "ignores key of @UnaliasedLock"),
+                arguments(IdentityKey.class, "key = \"'order:' + #order\" uses the identity of"),
+                arguments(NestedIdentityKey.class, "uses the identity of"),
+                arguments(OtherLock.class, "called from other()"),
+                arguments(WeakerMode.class, "called from read()"),
+                arguments(Optimistic.class, "called from edit()"),
+                arguments(WholeFamily.class, "called from all()"),
+                arguments(ReplacesLockOfSuper.class, "Work.write() has no effect"),
+                arguments(TemplateStep.class, "called from run()"),
+                arguments(GenericCall.class, "called from run()"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("probableMistakes")
+    void probableMistakeOnlyWarnsInStrictMode(Class<?> bean, String message) {
+        strict(bean).close();
+
+        assertThat(warnings()).singleElement().asString().contains(message);
+    }
+
+    @Test
+    void selfInvocationNamesEveryCallerInOneWarning() {
+        strict(CallsItself.class).close();
+
+        assertThat(warnings())
+                .singleElement()
+                .asString()
+                .contains("called from anonymous(), arithmetic(), direct(), helper(), init(), lambda(), recovering(),"
+                        + " reference(), staticHelper(), the constructor, because self-invocation");
+    }
+
+    @Test
+    void prototypeWarnsOnce() {
+        try (Application application = Application.start(PrototypeSeeding.class)) {
+            application.bean(PrototypeSeeding.class);
+            application.bean(PrototypeSeeding.class);
+        }
+
+        assertThat(warnings()).hasSize(1);
+    }
+
+    @Test
+    void lazyBeanInCycleWarnsWhenItIsCreated() {
+        try (Application application = Application.start(Scheduling.class, LazyJobInCycle.class)) {
+            application.bean(LazyJobInCycle.class);
+        }
+
+        assertThat(warnings()).singleElement().asString().contains("circular reference");
+    }
+
+    @Test
+    void identityOfArgumentWithAbstractTypeWarnsAtFirstCall() {
+        try (Application application = strict(AnyKey.class)) {
+            application.bean(AnyKey.class).write("someone@cafe");
+            assertThat(warnings()).isEmpty();
+
+            application.bean(AnyKey.class).write(new Order());
+            application.bean(AnyKey.class).write(new Order());
+        }
+
+        assertThat(warnings()).singleElement().asString().contains("uses the identity of");
+    }
+
+    @Test
+    void beanInKeyIsRejectedWithAdviceForTenants() {
+        assertThat(Application.startFailure(BeanInKey.class).action()).contains("tenant", "LockManager");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                SameLock.class,
+                ThroughProxy.class,
+                Programmatic.class,
+                JobWithLazySelf.class,
+                UnscheduledJobInCycle.class,
+                KeepsLockOfSuper.class,
+                ReplacesLock.class,
+                RefinesComposed.class,
+                WithAlias.class,
+                StableKeys.class
+            })
+    void correctCodeIsNotReported(Class<?> bean) {
+        strict(bean).close();
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void constructorForMissingDependencyDoesNotFailStartup() throws Exception {
+        ClassLoader withoutOrder = new OverridingClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected boolean isEligibleForOverriding(String name) {
+                return name.startsWith(IneffectiveLockTests.class.getName());
+            }
+
+            @Override
+            protected Class<?> loadClassForOverriding(String name) throws ClassNotFoundException {
+                if (name.equals(Order.class.getName())) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.loadClassForOverriding(name);
+            }
+        };
+        Class<?> type = withoutOrder.loadClass(OptionalConstructor.class.getName());
+        Object instance = type.getConstructor().newInstance();
+
+        try (Application application = strict(Work.class)) {
+            assertThat(application.context.getBeanFactory().initializeBean(instance, "optional"))
+                    .isSameAs(instance);
+        }
+    }
+
+    @Test
+    void callbacksThatUseTheProxyAreNotReported() {
+        try (Application application = strict(EventsInCycle.class)) {
+            assertThat(application.locks.granted).hasSize(3);
+        }
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void finalTemplateMethodIsNotReported() {
+        try (Application application = strict(FinalTemplate.class)) {
+            application.bean(FinalTemplate.class).run();
+
+            assertThat(application.locks.granted).hasSize(1);
+        }
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    private static Application strict(Class<?> bean) {
+        return Application.start(Map.of("distlock.strict", "true"), settings -> {}, bean);
+    }
+
+    private List<String> warnings() {
+        return log.list.stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(message -> message.startsWith("@DistributedLock on"))
+                .toList();
+    }
+
+    static class Work {
+        @DistributedLock("stock")
+        public void write() {}
+    }
+
+    public static class OptionalConstructor {
+        public OptionalConstructor() {}
+
+        OptionalConstructor(Order order) {}
+    }
+
+    // -- callbacks
+
+    static class Seeding {
+        @PostConstruct
+        @DistributedLock("stock")
+        void seed() {}
+    }
+
+    @Lazy
+    static class LazySeeding extends Seeding {}
+
+    @Scope("prototype")
+    static class PrototypeSeeding extends Seeding {}
+
+    static class Flushing {
+        @PreDestroy
+        @DistributedLock("stock")
+        void flush() {}
+    }
+
+    static class Initializing implements InitializingBean {
+        @Override
+        @DistributedLock("stock")
+        public void afterPropertiesSet() {}
+    }
+
+    static class Disposing implements DisposableBean {
+        @Override
+        @DistributedLock("stock")
+        public void destroy() {}
+    }
+
+    static class Named implements BeanNameAware {
+        @Override
+        @DistributedLock("stock")
+        public void setBeanName(String name) {}
+    }
+
+    static class Injected {
+        @Autowired
+        @DistributedLock("stock")
+        void configure(Environment environment) {}
+    }
+
+    static class WithInitMethod {
+        @Bean(initMethod = "write")
+        Work work() {
+            return new Work();
+        }
+    }
+
+    static class WithDestroyMethod {
+        @Bean(destroyMethod = "write")
+        Work work() {
+            return new Work();
+        }
+    }
+
+    static class Closing implements AutoCloseable {
+        @Override
+        @DistributedLock("stock")
+        public void close() {}
+    }
+
+    static class LockedFallback extends Work {
+        @DistributedLock(name = "report", onBusy = OnBusy.FALLBACK, fallbackMethod = "write")
+        void report() {}
+    }
+
+    // -- beans without their proxy
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    static class Job {
+        @Scheduled(initialDelay = DAY)
+        @DistributedLock("stock")
+        void tick() {}
+    }
+
+    @EnableScheduling
+    static class JobInCycle extends Job {
+        @Autowired
+        JobInCycle self;
+    }
+
+    @Lazy
+    static class LazyJobInCycle extends Job {
+        @Autowired
+        LazyJobInCycle self;
+    }
+
+    static class UnscheduledJobInCycle extends Job {
+        @Autowired
+        UnscheduledJobInCycle self;
+    }
+
+    @EnableScheduling
+    static class JobWithLazySelf extends Job {
+        @Lazy
+        @Autowired
+        JobWithLazySelf self;
+    }
+
+    @EnableIntegration
+    static class ActivatorInCycle {
+        @Autowired
+        ActivatorInCycle self;
+
+        @ServiceActivator(inputChannel = "orders")
+        @DistributedLock("stock")
+        public void handle(String order) {}
+    }
+
+    static class EventsInCycle implements ApplicationListener<ContextRefreshedEvent>, SmartInitializingSingleton {
+        @Autowired
+        EventsInCycle self;
+
+        @Override
+        @DistributedLock("listener")
+        public void onApplicationEvent(ContextRefreshedEvent event) {}
+
+        @EventListener(ContextRefreshedEvent.class)
+        @DistributedLock("annotated")
+        public void refreshed() {}
+
+        @Override
+        @DistributedLock("singletons")
+        public void afterSingletonsInstantiated() {}
+    }
+
+    static class RegistersSingleton implements BeanFactoryPostProcessor {
+        @Override
+        public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+            beans.registerSingleton("work", new Work());
+        }
+    }
+
+    static class InheritsHiddenWork extends HiddenWork {}
+
+    // -- self-invocation
+
+    static class CallsItself {
+        private final long[] totals = new long[1];
+
+        CallsItself() {
+            write(0, "");
+        }
+
+        @DistributedLock("stock")
+        public void write(long pieces, String sku) {}
+
+        @PostConstruct
+        private void init() {
+            write(1, "");
+        }
+
+        void direct() {
+            write(1, "");
+        }
+
+        public void helper() {
+            recurse(3);
+        }
+
+        private void recurse(int depth) {
+            if (depth > 0) {
+                recurse(depth - 1);
+            }
+            write(depth, "");
+        }
+
+        public void staticHelper() {
+            writeTo(1, this);
+        }
+
+        private static void writeTo(long pieces, CallsItself target) {
+            target.write(pieces, "");
+        }
+
+        public void lambda(List<String> skus) {
+            skus.forEach(sku -> write(1, sku));
+        }
+
+        public void reference(Map<Long, String> skus) {
+            skus.forEach(this::write);
+        }
+
+        public Runnable anonymous() {
+            return new Runnable() {
+                @Override
+                public void run() {
+                    write(1, "");
+                }
+            };
+        }
+
+        public void arithmetic(int count, double factor, Object sku) {
+            write(
+                    totals[0]++ + (count > 1 && factor < 2.5 ? (long) (factor * count) : -1L << count),
+                    switch (count) {
+                        case 0 -> sku instanceof String text ? text : "none";
+                        case 1 -> String.join("-", "a", "b");
+                        default -> "sku" + count;
+                    });
+        }
+
+        public void recovering(Runnable work) {
+            try {
+                work.run();
+            } catch (IllegalStateException e) {
+                write(1, e.getMessage());
+            }
+        }
+    }
+
+    static class OtherLock extends Work {
+        @DistributedLock("customer")
+        public void other() {
+            write();
+        }
+    }
+
+    static class WeakerMode extends Work {
+        @DistributedLock(name = "stock", mode = LockMode.READ)
+        public void read() {
+            write();
+        }
+    }
+
+    static class WholeFamily {
+        @DistributedLock("stock")
+        public void all() {
+            one("pen");
+        }
+
+        @DistributedLock(name = "stock", key = "#sku")
+        public void one(String sku) {}
+    }
+
+    static class Optimistic {
+        public void edit() {
+            save();
+        }
+
+        @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC)
+        public void save() {}
+    }
+
+    static class ReplacesLockOfSuper extends Work {
+        @Override
+        @DistributedLock("customer")
+        public void write() {
+            super.write();
+            super.write();
+        }
+    }
+
+    static class KeepsLockOfSuper extends Work {
+        @Override
+        public void write() {
+            super.write();
+            super.write();
+        }
+    }
+
+    interface Template {
+        default void run() {
+            step();
+        }
+
+        void step();
+    }
+
+    static class TemplateStep implements Template {
+        @Override
+        @DistributedLock("stock")
+        public void step() {}
+    }
+
+    static class FinalTemplate extends Work {
+        final void run() {
+            write();
+        }
+    }
+
+    abstract static class GenericTemplate<T> implements Consumer<T> {
+        public void run(T value) {
+            accept(value);
+        }
+    }
+
+    static class GenericCall extends GenericTemplate<String> {
+        @Override
+        @DistributedLock("stock")
+        public void accept(String sku) {}
+    }
+
+    static class SameLock implements Consumer<String> {
+        @DistributedLock(name = "stock", keys = "#skus")
+        public void all(List<String> skus) {
+            skus.forEach(this::helper);
+        }
+
+        void helper(String sku) {
+            accept(sku);
+        }
+
+        @Override
+        @DistributedLock(value = "${lock:stock}", key = "#sku")
+        public void accept(String sku) {
+            read(sku);
+        }
+
+        @DistributedLock(name = "stock", key = "#sku", mode = LockMode.READ)
+        public void read(String sku) {}
+    }
+
+    static class ThroughProxy extends Work {
+        @Lazy
+        @Autowired
+        ThroughProxy self;
+
+        public void field() {
+            self.write();
+        }
+
+        public void argument(ThroughProxy other) {
+            other.compare(this);
+            List.of(other).forEach(Work::write);
+        }
+
+        public void either() {
+            (self == null ? this : self).write();
+        }
+
+        public void lambda() {
+            self.locked(this::write);
+        }
+
+        @DistributedLock("stock")
+        public void compare(ThroughProxy other) {}
+
+        @DistributedLock("stock")
+        public void locked(Runnable work) {
+            work.run();
+        }
+    }
+
+    static class Programmatic extends Work {
+        public void run(LockManager locks) {
+            locked(locks, this::write);
+        }
+
+        private void locked(LockManager locks, Runnable work) {
+            try (LockHandle lock = locks.acquire(LockRequest.of("stock"))) {
+                work.run();
+            }
+        }
+    }
+
+    // -- composed annotations
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @DistributedLock(name = "stock", key = "#a0")
+    @interface StockLock {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @DistributedLock(name = "stock")
+    @interface UnaliasedLock {
+        String key();
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @DistributedLock(name = "stock")
+    @interface AliasedLock {
+        @AliasFor(annotation = DistributedLock.class)
+        String key();
+    }
+
+    static class TwoLocks {
+        @StockLock
+        @DistributedLock(name = "customer")
+        void buy(String sku) {}
+    }
+
+    static class LostKey {
+        @StockLock
+        @DistributedLock(name = "stock", waitTime = "1s")
+        void buy(String sku) {}
+    }
+
+    static class RefinesComposed {
+        @StockLock
+        @DistributedLock(name = "stock", key = "#a0", waitTime = "1s")
+        void buy(String sku) {}
+    }
+
+    static class WithoutAlias {
+        @UnaliasedLock(key = "#sku")
+        void buy(String sku) {}
+    }
+
+    static class WithAlias {
+        @AliasedLock(key = "#sku")
+        void buy(String sku) {}
+    }
+
+    @StockLock
+    static class OnClass {
+        public void buy(String sku) {}
+    }
+
+    @StockLock
+    interface LockedApi {}
+
+    static class OnInterface implements LockedApi {}
+
+    static class OnConstructor {
+        @StockLock
+        OnConstructor() {}
+    }
+
+    interface Stock {
+        @StockLock
+        void buy(String sku);
+    }
+
+    interface Customers {
+        @DistributedLock(name = "customer", key = "#a0")
+        void buy(String sku);
+    }
+
+    static class FromTwoInterfaces implements Stock, Customers {
+        @Override
+        public void buy(String sku) {}
+    }
+
+    static class ReplacesLock implements Stock, Customers {
+        @Override
+        @DistributedLock("shop")
+        public void buy(String sku) {}
+    }
+
+    // -- keys
+
+    static class Order {}
+
+    static final class FinalOrder {}
+
+    record Line(Order order, int number) {}
+
+    record Sku(String value, int size) {}
+
+    static class IdentityKey {
+        @DistributedLock(name = "stock", key = "'order:' + #order")
+        void write(Order order) {}
+    }
+
+    static class FinalIdentityKey {
+        @DistributedLock(name = "stock", keys = "#order.toString()")
+        void write(FinalOrder order) {}
+    }
+
+    static class NestedIdentityKey {
+        @DistributedLock(name = "stock", key = "('lines:' + #lines).toUpperCase()")
+        void write(List<Line> lines) {}
+    }
+
+    static class EnumHashKey {
+        @DistributedLock(name = "stock", key = "#state.hashCode()")
+        void write(Thread.State state) {}
+    }
+
+    static class AnyKey {
+        @DistributedLock(name = "stock", key = "'order:' + #order")
+        void write(Object order) {}
+    }
+
+    static class StableKeys {
+        @DistributedLock(name = "stock", key = "'' + #sku + #line.number + #state + #ids + #sku.hashCode() + #text")
+        void write(Sku sku, Line line, Thread.State state, long[] ids, CharSequence text) {}
+
+        @DistributedLock(name = "stock", key = "'%s:%s'.formatted(#parts)")
+        void format(String[] parts) {}
+    }
+
+    static class BeanInKey {
+        @DistributedLock(name = "stock", key = "@tenants.current() + #sku")
+        void write(String sku) {}
+    }
+}
