@@ -7,6 +7,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionAdvisor;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionValidator;
+import io.distlock.txn.autoconfigure.interceptor.EarlyTransactionBeanCheck;
 import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
@@ -78,6 +79,13 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             Environment environment) {
         return new DistributedTransactionValidator(
                 advisor::getObject, log -> engines.getObject().announce(log), StrictMode.of(environment));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static EarlyTransactionBeanCheck earlyTransactionBeanCheck(Environment environment) {
+        return new EarlyTransactionBeanCheck(StrictMode.of(environment));
     }
 
     @Bean

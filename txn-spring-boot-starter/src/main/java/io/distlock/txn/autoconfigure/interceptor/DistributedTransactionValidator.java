@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
+import io.distlock.spring.proxy.ProxyBypassCheck;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import java.lang.reflect.Method;
@@ -24,7 +25,10 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
-/** Fails the start of the application if an annotated method, also one of a lazy bean, cannot run in its transaction. Thread-safe. */
+/**
+ * Fails startup if an annotated method, also one of a lazy bean, cannot run in its transaction. Runs the {@link ProxyBypassCheck} for
+ * transactions. Thread-safe.
+ */
 public final class DistributedTransactionValidator
         implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, Ordered {
 
@@ -33,6 +37,7 @@ public final class DistributedTransactionValidator
     private final Consumer<String> logs;
     private final Map<Class<?>, Set<Method>> annotatedMethods = new ConcurrentHashMap<>();
     private @Nullable ConfigurableListableBeanFactory beans;
+    private @Nullable ProxyBypassCheck bypasses;
 
     /**
      * @param advisor asked for only when the first annotated class is met, as {@code ObjectProvider::getObject}
@@ -47,7 +52,10 @@ public final class DistributedTransactionValidator
 
     @Override
     public void setBeanFactory(BeanFactory factory) {
-        beans = factory instanceof ConfigurableListableBeanFactory all ? all : null;
+        if (factory instanceof ConfigurableListableBeanFactory all) {
+            beans = all;
+            bypasses = new ProxyBypassCheck(new TransactionAnnotation(), all, strict);
+        }
     }
 
     @Override
@@ -56,6 +64,9 @@ public final class DistributedTransactionValidator
             for (Class<?> type : LaterBeans.types(beans)) {
                 methodsOf(type);
             }
+        }
+        if (bypasses != null) {
+            bypasses.afterSingletonsInstantiated();
         }
     }
 
@@ -69,7 +80,7 @@ public final class DistributedTransactionValidator
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
         checkedMethods(bean);
-        return bean;
+        return bypasses == null ? bean : bypasses.postProcessBeforeInitialization(bean, beanName);
     }
 
     /** @throws DistributedTransactionConfigurationException if the proxy of the bean does not reach an annotated method */
@@ -83,7 +94,7 @@ public final class DistributedTransactionValidator
                 requireInInterface(method, bean);
             }
         }
-        return bean;
+        return bypasses == null ? bean : bypasses.postProcessAfterInitialization(bean, beanName);
     }
 
     private Set<Method> checkedMethods(Object bean) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.spring.proxy.ProxyBypassCheck;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
@@ -73,6 +74,12 @@ public final class DistributedTransactionTccAutoConfiguration {
     @ConditionalOnMissingBean
     BranchCleaner tccBranchCleaner(TccProperties properties, BranchTables tables, AbandonedBranches abandoned) {
         return new BranchCleaner(tables, abandoned, properties.retention(), properties.cleanupInterval());
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ProxyBypassCheck tccProxyBypassCheck(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new ProxyBypassCheck(new TryAnnotation(), beans, StrictMode.of(environment));
     }
 
     /** Exists before most other beans, so it takes nothing but the environment, and looks up the rest when it is needed. */

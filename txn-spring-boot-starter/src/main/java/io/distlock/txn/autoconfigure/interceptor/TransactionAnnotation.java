@@ -1,0 +1,77 @@
+package io.distlock.txn.autoconfigure.interceptor;
+
+import io.distlock.spring.proxy.ComposedAnnotations;
+import io.distlock.spring.proxy.Findings;
+import io.distlock.spring.proxy.ProxiedAnnotation;
+import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Propagation;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.tcc.TccAnnotations;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** Determines when a {@link DistributedTransaction} has no effect. Stateless. */
+final class TransactionAnnotation implements ProxiedAnnotation {
+
+    private static final Set<Propagation> IN_TRANSACTION =
+            Set.of(Propagation.REQUIRED, Propagation.REQUIRES_NEW, Propagation.MANDATORY);
+
+    @Override
+    public Class<? extends Annotation> type() {
+        return DistributedTransaction.class;
+    }
+
+    @Override
+    public boolean isCandidate(Class<?> beanType) {
+        return DistributedTransactionAttributeSource.isCandidate(beanType);
+    }
+
+    /** A propagation that only checks for a transaction changes nothing in a correct program. */
+    @Override
+    public boolean isLost(Class<?> beanType, Method method, @Nullable Method caller) {
+        Propagation needed = propagationOf(method, beanType).orElse(Propagation.SUPPORTS);
+        if (caller == null) {
+            return needed == Propagation.REQUIRED || needed == Propagation.REQUIRES_NEW;
+        }
+        Class<?> callerType = caller.getDeclaringClass().isAssignableFrom(beanType) ? beanType : caller.getDeclaringClass();
+        Propagation present = propagationOf(caller, callerType).orElse(Propagation.SUPPORTS);
+        boolean inTransaction = IN_TRANSACTION.contains(present) || TccAnnotations.isTry(callerType, caller);
+        return switch (needed) {
+            case REQUIRED -> !inTransaction;
+            // an overload or overriding method delegates within the transaction that it has begun
+            case REQUIRES_NEW -> present != needed || !caller.getName().equals(method.getName());
+            case NOT_SUPPORTED, NEVER -> inTransaction;
+            case SUPPORTS, MANDATORY -> false;
+        };
+    }
+
+    @Override
+    public boolean isEquivalent(Class<?> owner, String methodName) {
+        return TransactionCoordinator.class.isAssignableFrom(owner) && !methodName.equals("current");
+    }
+
+    @Override
+    public void checkDeclarations(Class<?> beanType, Findings findings) {
+        ComposedAnnotations<DistributedTransaction> composed =
+                new ComposedAnnotations<>(DistributedTransaction.class, findings);
+        Set<Method> methods = DistributedTransactionValidator.annotatedMethods(beanType);
+        methods.forEach(composed::checkAttributes);
+        composed.checkAttributes(beanType);
+        composed.checkConstructors(beanType);
+        if (methods.isEmpty() && AnnotatedElementUtils.hasAnnotation(beanType, DistributedTransaction.class)) {
+            findings.warn(
+                    beanType,
+                    "has no effect, because it applies only to public methods, and the class has none",
+                    "Make the methods public, or annotate them.");
+        }
+    }
+
+    private static Optional<Propagation> propagationOf(Method method, Class<?> type) {
+        return DistributedTransactionAttributeSource.findAnnotation(method, type)
+                .map(DistributedTransaction::propagation);
+    }
+}

@@ -1,0 +1,63 @@
+package io.distlock.txn.autoconfigure.tcc;
+
+import io.distlock.spring.AnnotatedClasses;
+import io.distlock.spring.proxy.Findings;
+import io.distlock.spring.proxy.ProxiedAnnotation;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.Confirm;
+import io.distlock.txn.tcc.TccAnnotations;
+import io.distlock.txn.tcc.Try;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+
+/** Determines when a {@link Try} opens no branch. Thread-safe. */
+final class TryAnnotation implements ProxiedAnnotation {
+
+    private static final List<Class<? extends Annotation>> PHASES = List.of(Try.class, Confirm.class, Cancel.class);
+
+    private final AnnotatedClasses candidates = new AnnotatedClasses(Try.class);
+
+    @Override
+    public Class<? extends Annotation> type() {
+        return Try.class;
+    }
+
+    /** A generated client may implement the interface of a participant that runs in another service. */
+    @Override
+    public boolean isCandidate(Class<?> beanType) {
+        return candidates.contain(beanType) && !Proxy.isProxyClass(beanType);
+    }
+
+    /** A try, confirm or cancel may reuse the code of a try within its own branch. */
+    @Override
+    public boolean isLost(Class<?> beanType, Method method, @Nullable Method caller) {
+        return TccAnnotations.isParticipant(beanType)
+                && TccAnnotations.isTry(beanType, method)
+                && (caller == null
+                        || PHASES.stream().noneMatch(phase -> AnnotatedElementUtils.hasAnnotation(caller, phase)));
+    }
+
+    @Override
+    public void checkDeclarations(Class<?> beanType, Findings findings) {
+        MethodFilter annotated = method -> AnnotatedElementUtils.hasAnnotation(method, Try.class);
+        for (Method method : MethodIntrospector.selectMethods(beanType, annotated)) {
+            if (!TccAnnotations.isParticipant(beanType)) {
+                findings.warn(
+                        method,
+                        "has no effect, because %s is not a participant".formatted(beanType.getName()),
+                        "Add @TccParticipant directly to the class.");
+            } else if (!TccAnnotations.isTry(beanType, method)) {
+                findings.warn(
+                        method,
+                        "has no effect, because it is inherited from a generic method",
+                        "Repeat the annotation on the implementation.");
+            }
+        }
+    }
+}
