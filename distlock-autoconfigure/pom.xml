@@ -96,6 +96,19 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- this and the next: results that a session cached before a lock was acquired -->
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis</artifactId>
+      <version>${mybatis.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.mybatis</groupId>
+      <artifactId>mybatis-spring</artifactId>
+      <version>${mybatis-spring.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- only for problem details -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>

@@ -10,6 +10,7 @@ import io.distlock.lock.interceptor.optimistic.ConflictRetries;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.interceptor.optimistic.VersionManagers;
+import io.distlock.lock.interceptor.session.SessionCacheCheck;
 import io.distlock.spring.settings.StrictMode;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -35,7 +36,7 @@ final class AdviceAssembly {
                         environment::resolveRequiredPlaceholders,
                         SpringTransactions.optimistic()::begins),
                 WorkThreads.create(work -> decorated(work, decorators)),
-                SingletonSupplier.of(() -> observers.getIfAvailable(() -> WorkObserver.NONE)),
+                SingletonSupplier.of(() -> SessionCacheCheck.around(observers.getIfAvailable(() -> WorkObserver.NONE))),
                 StrictMode.of(environment));
     }
 
