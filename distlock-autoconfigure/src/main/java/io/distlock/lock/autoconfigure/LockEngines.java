@@ -27,7 +27,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * The engines of an application, one for each store in use. An engine starts when its store is first asked for, and ends with
  * the context; a restarted context gets new ones. Thread-safe.
  *
- * <p>They stop after the web server has drained and after the task executors, whose work may still hold locks or want them. Work that
+ * <p>They stop after the web server has drained and after the task executors, including those that await termination. Work that
  * goes on nevertheless keeps the locks that it holds, and may enter them again: they are renewed until it releases them or the process
  * ends. Until then their engine and the client that was made for it go on; a client of the application ends with the context, and its locks
  * with it.
@@ -200,7 +200,9 @@ public final class LockEngines extends EngineLifecycle<RunningEngine> implements
     @Override
     protected RuntimeException refusal(String name) {
         return new LockNotAcquiredException(
-                "Locks of store '%s' cannot be acquired: the application is stopped".formatted(name));
+                ("Locks of store '%s' cannot be acquired: the application is stopped. Run work at shutdown in a"
+                                + " ContextClosedEvent listener or a SmartLifecycle bean")
+                        .formatted(name));
     }
 
     private void requireReachable(String name) {

@@ -13,15 +13,21 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseOutcome;
+import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.redis.DistlockRedisAutoConfiguration;
 import io.distlock.lock.autoconfigure.zookeeper.DistlockZooKeeperAutoConfiguration;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** Work that outlives its application context, as a job does that is longer than the time for its end. */
 class StoppedApplicationIT {
@@ -60,6 +66,40 @@ class StoppedApplicationIT {
         try (ZooKeeperServer zooKeeper = ZooKeeperServer.start()) {
             keepsItsLock(runner.withPropertyValues("distlock.zookeeper.connect-string=" + zooKeeper.connectString()));
         }
+    }
+
+    @Test
+    void taskAwaitedAtShutdownLocksOnRedis() {
+        try (RedisServer redis = RedisServer.start()) {
+            locksAtShutdown(application ->
+                    application.withPropertyValues("distlock.store=redis", "spring.data.redis.url=" + redis.uri()));
+        }
+    }
+
+    @Test
+    void taskAwaitedAtShutdownLocksWithTheApplicationsCurator() {
+        try (ZooKeeperServer zooKeeper = ZooKeeperServer.start()) {
+            locksAtShutdown(application -> application
+                    .withPropertyValues("distlock.store=zookeeper")
+                    .withBean(
+                            CuratorFramework.class,
+                            () -> CuratorFrameworkFactory.newClient(zooKeeper.connectString(), new RetryOneTime(100)),
+                            definition -> {
+                                definition.setInitMethodName("start");
+                                definition.setDestroyMethodName("close");
+                            }));
+        }
+    }
+
+    private void locksAtShutdown(UnaryOperator<ApplicationContextRunner> withStore) {
+        ThreadPoolTaskExecutor executor = LateShutdownTests.executorAwaitingTermination();
+        LateShutdownTests.assertLocksAtShutdown(
+                runner.withConfiguration(AutoConfigurations.of(DistlockAdviceAutoConfiguration.class))
+                        .withPropertyValues("distlock.wait-time=1m")
+                        .withBean(ThreadPoolTaskExecutor.class, () -> executor)
+                        .with(withStore),
+                executor,
+                () -> executor.getThreadPoolExecutor().isShutdown());
     }
 
     private static void keepsItsLock(ApplicationContextRunner application) {

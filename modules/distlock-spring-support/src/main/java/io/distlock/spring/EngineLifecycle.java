@@ -8,13 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * The engines of an application, one for each store or log in use. An engine starts when it is first asked for, and ends with the context;
  * a restarted context gets new ones. Thread-safe.
  */
-public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBean {
+public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBean, ApplicationContextAware {
 
     private final int phase;
     private final ReentrantLock changes = new ReentrantLock();
@@ -23,6 +25,7 @@ public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBe
     /** Those that have work to end after the context has stopped. */
     private final Map<String, E> stopping = new ConcurrentHashMap<>();
 
+    private volatile @Nullable ApplicationContext context;
     private volatile @Nullable String defaultName;
     private volatile boolean running; // changed under the lock
     private volatile boolean stopped; // changed under the lock
@@ -42,6 +45,9 @@ public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBe
 
     /** Begins to end an engine. Completes when it has no more work. */
     protected abstract CompletionStage<?> stopEngine(E engine);
+
+    /** Runs in the lifecycle phase if the stop is postponed. May wait for current work, but must not reject new work. */
+    protected void awaitCurrentWork(E engine) {}
 
     /** What a caller gets who asks for an engine after the context has stopped. */
     protected abstract RuntimeException refusal(String name);
@@ -105,6 +111,11 @@ public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBe
     }
 
     @Override
+    public final void setApplicationContext(ApplicationContext context) {
+        this.context = context;
+    }
+
+    @Override
     public void start() {
         changes.lock();
         try {
@@ -115,13 +126,21 @@ public abstract class EngineLifecycle<E> implements SmartLifecycle, DisposableBe
         }
     }
 
-    /** Stops all engines on a thread of its own, so that the context bounds the time that it waits. */
+    /**
+     * Stops all engines on a separate thread, so that the context bounds the wait. If executors finish their tasks after this phase,
+     * {@link LateShutdown} stops the engines instead.
+     */
     @Override
     public final void stop(Runnable callback) {
+        boolean postponed = LateShutdown.postpone(context, this::stop);
         Thread stopper = new Thread(
                 () -> {
                     try {
-                        stop();
+                        if (postponed) {
+                            engines().values().forEach(this::awaitCurrentWork);
+                        } else {
+                            stop();
+                        }
                     } finally {
                         callback.run();
                     }

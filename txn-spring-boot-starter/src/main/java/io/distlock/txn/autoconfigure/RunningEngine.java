@@ -2,9 +2,11 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.TransactionEngine;
+import io.distlock.txn.engine.TransactionReport;
 import io.distlock.txn.recovery.Recovery;
 import io.distlock.txn.recovery.Resolver;
 import io.distlock.txn.spi.DecisionLog;
@@ -14,11 +16,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +45,7 @@ public final class RunningEngine {
     private final List<TransactionParticipant> participants;
     private final EngineThreads threads;
     private final List<TransactionEngineCustomizer> customizers;
+    private final Set<TransactionId> awaited = ConcurrentHashMap.newKeySet();
 
     RunningEngine(
             String name,
@@ -135,7 +143,7 @@ public final class RunningEngine {
     void close(Duration patience) {
         engine.close();
         recovery.close();
-        drain(patience);
+        awaitOpenTransactions(patience);
         if (engine.openTransactions() > 0) {
             log.warn(
                     "{} transactions with decision log '{}' are open at shutdown, recovery finishes them: {}",
@@ -152,13 +160,23 @@ public final class RunningEngine {
         threads.close(THREADS_PATIENCE);
     }
 
-    private void drain(Duration patience) {
+    /** Waits for the transactions that are open now, unless an earlier call has already waited for them. */
+    void awaitOpenTransactions(Duration timeout) {
+        Set<TransactionId> current = openTransactions().filter(awaited::add).collect(Collectors.toSet());
+        waitWhile(() -> openTransactions().anyMatch(current::contains), timeout);
+    }
+
+    private Stream<TransactionId> openTransactions() {
+        return engine.reports().stream().map(TransactionReport::id);
+    }
+
+    private static void waitWhile(BooleanSupplier busy, Duration patience) {
         ReentrantLock lock = new ReentrantLock();
         Condition elapsed = lock.newCondition();
         long nanos = patience.toNanos();
         lock.lock();
         try {
-            while (engine.openTransactions() > 0 && nanos > 0) {
+            while (busy.getAsBoolean() && nanos > 0) {
                 long slice = Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MILLIS));
                 nanos -= slice - Math.max(0, elapsed.awaitNanos(slice));
             }

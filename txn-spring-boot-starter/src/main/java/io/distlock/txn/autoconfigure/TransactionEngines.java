@@ -101,6 +101,12 @@ public final class TransactionEngines extends EngineLifecycle<RunningEngine> imp
         return assembly.start(name);
     }
 
+    /** Open transactions may need connections of the application that stop in a later phase. */
+    @Override
+    protected void awaitCurrentWork(RunningEngine engine) {
+        engine.awaitOpenTransactions(shutdownTimeout);
+    }
+
     /** Waits for open transactions, whose engine is still found meanwhile. */
     @Override
     protected CompletionStage<?> stopEngine(RunningEngine engine) {
@@ -111,6 +117,8 @@ public final class TransactionEngines extends EngineLifecycle<RunningEngine> imp
     @Override
     protected RuntimeException refusal(String name) {
         return new IllegalStateException(
-                "No transaction with decision log '%s' can begin: the application is stopped".formatted(name));
+                ("No transaction with decision log '%s' can begin: the application is stopped. Run work at shutdown in a"
+                                + " ContextClosedEvent listener or a SmartLifecycle bean")
+                        .formatted(name));
     }
 }

@@ -19,6 +19,9 @@ final class WaitRefusedException extends LockNotAcquiredException {
     }
 
     static WaitRefusedException stopped(LockKey key) {
-        return new WaitRefusedException("Lock '%s': the lock engine was stopped".formatted(key));
+        return new WaitRefusedException(
+                ("Lock '%s': the lock engine was stopped. With Spring, run work at shutdown in a ContextClosedEvent"
+                                + " listener or a SmartLifecycle bean")
+                        .formatted(key));
     }
 }

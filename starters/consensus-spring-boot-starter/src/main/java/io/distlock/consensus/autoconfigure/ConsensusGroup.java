@@ -10,15 +10,19 @@ import io.distlock.consensus.engine.PaxosRuntime;
 import io.distlock.consensus.engine.Standing;
 import io.distlock.consensus.paxos.Configuration;
 import io.distlock.consensus.spi.AcceptorNode;
+import io.distlock.spring.LateShutdown;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -27,7 +31,7 @@ import org.springframework.context.SmartLifecycle;
  *
  * <p>It ends after what may use registers: web server, task executors and locks.
  */
-public final class ConsensusGroup implements SmartLifecycle, DisposableBean {
+public final class ConsensusGroup implements SmartLifecycle, DisposableBean, ApplicationContextAware {
 
     /** Above connection factories (0), below the engines of locks. */
     static final int PHASE = Integer.MAX_VALUE / 8;
@@ -44,6 +48,7 @@ public final class ConsensusGroup implements SmartLifecycle, DisposableBean {
     private final StartMode mode;
     private final CurrentRegister register;
     private volatile GroupRegister current;
+    private volatile @Nullable ApplicationContext context;
     private volatile boolean running;
     private volatile boolean stopped;
 
@@ -119,6 +124,11 @@ public final class ConsensusGroup implements SmartLifecycle, DisposableBean {
     }
 
     @Override
+    public void setApplicationContext(ApplicationContext context) {
+        this.context = context;
+    }
+
+    @Override
     public void start() {
         if (stopped) {
             nodes.forEach(node -> node.connection().reopen());
@@ -132,6 +142,14 @@ public final class ConsensusGroup implements SmartLifecycle, DisposableBean {
         if (!nodes.isEmpty() && mode.failFast()) {
             requireAvailable();
         }
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        if (!LateShutdown.postpone(context, this::stop)) {
+            stop();
+        }
+        callback.run();
     }
 
     @Override

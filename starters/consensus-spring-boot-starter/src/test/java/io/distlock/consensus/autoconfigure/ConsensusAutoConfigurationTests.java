@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 class ConsensusAutoConfigurationTests {
 
@@ -151,6 +153,28 @@ class ConsensusAutoConfigurationTests {
                     .isInstanceOfSatisfying(
                             Chosen.class, chosen -> assertThat(chosen.value()).contains("COMMIT"));
         });
+    }
+
+    @Test
+    void taskThatAnExecutorFinishesAtShutdownUsesRegisters() {
+        ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+        executor.setWaitForTasksToCompleteOnShutdown(true);
+        executor.setAwaitTerminationMillis(TestTimeout.LIMIT.toMillis());
+
+        memory.withBean(ThreadPoolTaskExecutor.class, () -> executor)
+                .withPropertyValues("distlock.consensus.bootstrap=true")
+                .run(context -> {
+                    Register register = context.getBean(Register.class);
+                    var result = executor.submitCompletable(() -> {
+                        Awaitility.await().atMost(TestTimeout.LIMIT).until(executor.getThreadPoolExecutor()::isShutdown);
+                        return await(register.decide(KEY, "COMMIT"));
+                    });
+
+                    context.close();
+
+                    assertThat(await(result)).isInstanceOf(Chosen.class);
+                    assertThat(await(register.get(KEY))).isEqualTo(new NotApplied(Reason.CLOSED));
+                });
     }
 
     @Test
