@@ -89,6 +89,37 @@ public final class RedisSentinels implements AutoCloseable {
         return master;
     }
 
+    /**
+     * Runs {@code SENTINEL FAILOVER} on one sentinel, again if it is rejected or aborted, and returns the new master. The former master
+     * keeps running, and accepts writes until the sentinels demote it about ten seconds later.
+     */
+    public RedisNode failOver(RedisNode sentinel) {
+        RedisNode former = currentMaster();
+        String address = former.host() + "\n" + former.port();
+        Await.until("a failover from " + former.address(), FAILOVER_LIMIT, () -> {
+            if (!sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER_NAME)
+                    .equals(address)) {
+                return true;
+            }
+            sentinel.command("SENTINEL", "FAILOVER", MASTER_NAME);
+            return false;
+        });
+        return awaitFailoverFrom(former);
+    }
+
+    /**
+     * Keeps the current master writable for good, and returns it. The sentinels can no longer demote it, and do not take a busy machine
+     * for its failure, so clients leave it only by following {@link #failOver}.
+     */
+    public RedisNode keepMasterWritable() {
+        sentinels()
+                .forEach(sentinel ->
+                        sentinel.command("SENTINEL", "SET", MASTER_NAME, "down-after-milliseconds", "60000"));
+        RedisNode master = currentMaster();
+        master.command("ACL", "SETUSER", "default", "-slaveof", "-replicaof");
+        return master;
+    }
+
     /** Waits, up to 90 s, until all living sentinels name another master than {@code former} and it is one; returns it. */
     public RedisNode awaitFailoverFrom(RedisNode former) {
         Await.until("there is another master than " + former.address(), FAILOVER_LIMIT, () -> {

@@ -1,6 +1,7 @@
 package io.distlock.neighbours;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.Certificates;
 import io.distlock.devservers.RedisNode;
@@ -8,6 +9,7 @@ import io.distlock.devservers.RedisOptions;
 import io.distlock.devservers.RedisSentinels;
 import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.RedisTls;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -75,6 +77,35 @@ class RedissonIT {
                                     .formatted(RedisSentinels.MASTER_NAME, sentinel.address()))
                     .run(locksAreInDatabase(0));
         }
+    }
+
+    @Test
+    void locksFollowAPlannedFailover() {
+        try (RedisSentinels group = RedisSentinels.start(1)) {
+            RedisNode former = group.keepMasterWritable();
+            runner.withPropertyValues(
+                            """
+                            spring.redis.redisson.config={"sentinelServersConfig": {"masterName": "%s", \
+                            "sentinelAddresses": ["redis://%s"], "checkSentinelsList": false, "readMode": "MASTER"}}"""
+                                    .formatted(RedisSentinels.MASTER_NAME, group.addresses()))
+                    .run(context -> {
+                        LockManager locks = context.getBean(LockManager.class);
+                        awaitLockOn(former, locks);
+
+                        RedisNode next = group.failOver(group.sentinels().get(0));
+
+                        awaitLockOn(next, locks);
+                    });
+        }
+    }
+
+    private static void awaitLockOn(RedisNode server, LockManager locks) {
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().until(() -> {
+            try (LockHandle lock = locks.acquire(LockRequest.of("job", "moved"))) {
+                return lock.isValid()
+                        && server.command("EXISTS", "distlock:{job:moved}").equals("1");
+            }
+        });
     }
 
     @Test

@@ -106,7 +106,7 @@ final class ClusterConnections implements RedisConnections {
     }
 
     @Override
-    public CompletionStage<? extends StatefulRedisPubSubConnection<String, String>> openPubSub() {
+    public CompletionStage<? extends StatefulRedisPubSubConnection<String, String>> openPubSub(Runnable whenObsolete) {
         return client.refreshPartitionsAsync().thenCompose(done -> client.connectPubSubAsync(TextCodec.UTF_8));
     }
 

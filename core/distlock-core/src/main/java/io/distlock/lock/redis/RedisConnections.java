@@ -44,8 +44,12 @@ interface RedisConnections {
     /** Learns again which master serves what. */
     CompletionStage<Void> refresh();
 
-    /** A new connection for hints, which the caller closes. */
-    CompletionStage<? extends StatefulRedisPubSubConnection<String, String>> openPubSub();
+    /**
+     * A new connection for hints, which the caller closes.
+     *
+     * @param whenObsolete called if its server is no longer the master, and therefore receives no more hints
+     */
+    CompletionStage<? extends StatefulRedisPubSubConnection<String, String>> openPubSub(Runnable whenObsolete);
 
     /** Timer of the client. */
     Timer timer();

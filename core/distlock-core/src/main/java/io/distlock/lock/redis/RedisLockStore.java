@@ -37,7 +37,8 @@ import java.util.stream.Stream;
  * the larger fencing token, as long as the clocks of the servers differ by less than the token margin; the resource has to
  * check it. {@link ReplicaPolicy} makes such a loss rarer.
  *
- * <p>Opens two connections of its own, on first use. The client has to reconnect by itself, and to reject commands while it is
+ * <p>Opens two connections of its own on first use, and one to each sentinel to follow failovers. The client has to reconnect
+ * by itself, and to reject commands while it is
  * disconnected, as {@link LockClients} sets it: one that sends them again may answer a release that was carried out twice with
  * {@code NOT_HELD}. The server must not evict the keys, which needs {@code maxmemory-policy noeviction}: all of them have a time to live, so
  * that beside a cache they are the first to go. {@link #warnings()} tells.

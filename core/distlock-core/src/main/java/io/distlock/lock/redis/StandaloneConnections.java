@@ -2,6 +2,7 @@ package io.distlock.lock.redis;
 
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
+import io.lettuce.core.ConnectionFuture;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulConnection;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The connection to one server, or to the master that sentinels name. */
+/** The connection to one server, or to the master that sentinels name, which it follows through failovers. */
 final class StandaloneConnections implements RedisConnections {
 
     private static final String ONLY_MASTER = "master";
@@ -30,6 +31,7 @@ final class StandaloneConnections implements RedisConnections {
     private final RedisClient client;
     private final RedisURI uri;
     private final LazyConnection<StatefulRedisConnection<String, String>> connection;
+    private final SentinelWatch sentinels;
     private final AtomicLong heard = new AtomicLong();
 
     /** One address may lead to a cluster of one master, or to a proxy before many: these take no keys of several slots. */
@@ -38,6 +40,7 @@ final class StandaloneConnections implements RedisConnections {
     StandaloneConnections(RedisClient client, RedisURI uri) {
         this.client = client;
         this.uri = uri;
+        this.sentinels = new SentinelWatch(client, uri);
         // a new connection asks the sentinels and does not wait for the back-off of the client's own reconnection
         this.connection = new LazyConnection<>(this::connect, StatefulConnection::isOpen);
     }
@@ -83,8 +86,11 @@ final class StandaloneConnections implements RedisConnections {
     }
 
     @Override
-    public CompletionStage<StatefulRedisPubSubConnection<String, String>> openPubSub() {
-        return client.connectPubSubAsync(TextCodec.UTF_8, uri);
+    public CompletionStage<StatefulRedisPubSubConnection<String, String>> openPubSub(Runnable whenObsolete) {
+        ConnectionFuture<StatefulRedisPubSubConnection<String, String>> opening =
+                client.connectPubSubAsync(TextCodec.UTF_8, uri);
+        sentinels.watch(opening, open -> whenObsolete.run());
+        return opening;
     }
 
     @Override
@@ -94,7 +100,7 @@ final class StandaloneConnections implements RedisConnections {
 
     @Override
     public CompletableFuture<Void> close() {
-        return connection.close();
+        return CompletableFuture.allOf(sentinels.close(), connection.close());
     }
 
     /**
@@ -107,7 +113,8 @@ final class StandaloneConnections implements RedisConnections {
                 "Redis did not respond on a new connection within %d s: it is unresponsive, or TLS is enabled on only one side"
                         .formatted(secondsMax);
         // begun first: the classes of the client may take seconds where a process has little of a processor
-        CompletionStage<StatefulRedisConnection<String, String>> opening = client.connectAsync(TextCodec.UTF_8, uri);
+        ConnectionFuture<StatefulRedisConnection<String, String>> opening = client.connectAsync(TextCodec.UTF_8, uri);
+        sentinels.watch(opening, StatefulConnection::closeAsync); // the next call replaces a closed connection
         Timeout alarm = timer().newTimeout(
                         ignored -> bounded.completeExceptionally(new LockStoreException(late)),
                         secondsMax,

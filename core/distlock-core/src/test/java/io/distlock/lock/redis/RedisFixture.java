@@ -31,11 +31,15 @@ final class RedisFixture implements AfterEachCallback {
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     RedisLockStore open(String uri, RedisLockStoreOptions options) {
+        return open(RedisURI.create(uri), options);
+    }
+
+    RedisLockStore open(RedisURI uri, RedisLockStoreOptions options) {
         ClientResources resources = ClientResources.create();
         ClientResources derived = LockClients.resources(resources);
         RedisClient client = RedisClient.create(derived);
         client.setOptions(LockClients.options());
-        RedisLockStore store = RedisLockStore.create(client, RedisURI.create(uri), options);
+        RedisLockStore store = RedisLockStore.create(client, uri, options);
         opened.add(store);
         opened.add(client);
         opened.add(() -> derived.shutdown(0, 1, TimeUnit.SECONDS));

@@ -1,13 +1,18 @@
 package io.distlock.lock.autoconfigure.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.distlock.devservers.RedisNode;
 import io.distlock.devservers.RedisOptions;
+import io.distlock.devservers.RedisSentinels;
 import io.distlock.devservers.RedisServer;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -69,6 +74,44 @@ class RedisClientsIT {
 
         assertLocked(runner.withBean(
                 "reactive", ReactiveRedisConnectionFactory.class, () -> new LettuceConnectionFactory(server)));
+    }
+
+    @Test
+    void lettuceAndJedisFollowAPlannedFailover() {
+        try (RedisSentinels group =
+                RedisSentinels.start(1, RedisOptions.defaults().withPassword("secret"))) {
+            RedisNode sentinel = group.sentinels().get(0);
+            RedisNode former = group.keepMasterWritable();
+            sentinel.command("ACL", "SETUSER", "watcher", "on", ">other", "+@all", "allchannels");
+            sentinel.command("ACL", "SETUSER", "default", "-subscribe");
+            ApplicationContextRunner application = runner.withPropertyValues(
+                    "spring.data.redis.password=secret",
+                    "spring.data.redis.sentinel.master=" + RedisSentinels.MASTER_NAME,
+                    "spring.data.redis.sentinel.nodes=" + group.addresses(),
+                    "spring.data.redis.sentinel.username=watcher",
+                    "spring.data.redis.sentinel.password=other");
+
+            application.run(lettuce -> application
+                    .withPropertyValues("spring.data.redis.client-type=jedis")
+                    .run(jedis -> {
+                        List<LockManager> managers =
+                                List.of(lettuce.getBean(LockManager.class), jedis.getBean(LockManager.class));
+                        managers.forEach(locks -> awaitLockOn(former, locks));
+
+                        RedisNode next = group.failOver(sentinel);
+
+                        managers.forEach(locks -> awaitLockOn(next, locks));
+                    }));
+        }
+    }
+
+    private static void awaitLockOn(RedisNode server, LockManager locks) {
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().until(() -> {
+            try (LockHandle lock = locks.acquire(JOB)) {
+                return lock.isValid()
+                        && server.command("EXISTS", "distlock:{job:a}").equals("1");
+            }
+        });
     }
 
     private static void assertLocked(ApplicationContextRunner application) {
