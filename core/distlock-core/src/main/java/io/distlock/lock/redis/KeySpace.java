@@ -37,6 +37,11 @@ final class KeySpace {
         return new String[] {record + VERSION, record + MARK};
     }
 
+    /** A short-lived key of {@link KeySpaceProbe}, which no pattern of records matches. */
+    String probe(long id) {
+        return opening + Long.toHexString(id) + "}:probe";
+    }
+
     /** Inverse of {@link #record}; empty for anything else. */
     Optional<LockKey> parseRecord(String name) {
         if (!name.startsWith(opening) || !name.endsWith("}")) {

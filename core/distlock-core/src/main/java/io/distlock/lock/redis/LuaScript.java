@@ -24,6 +24,8 @@ record LuaScript(String text, String sha) {
     static final LuaScript ACQUIRE_TOGETHER = load("acquire_together");
     static final LuaScript RELEASE = load("release");
     static final LuaScript RELEASE_TOGETHER = load("release_together");
+    static final LuaScript BATCH = load("batch");
+    static final LuaScript PROBE = load("probe");
     static final LuaScript RENEW = load("renew");
     static final LuaScript INSPECT = load("inspect");
     static final LuaScript FORCE_RELEASE = load("force_release");

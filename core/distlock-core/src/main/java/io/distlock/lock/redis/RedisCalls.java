@@ -119,11 +119,24 @@ final class RedisCalls {
         }
 
         /**
-         * Runs a script by its digest; one that the server does not know, after a restart or a failover, is sent again in full.
+         * Runs a script, through the connection's queue if it has one.
          *
-         * @param behind runs right after each sending
+         * @param behind runs right after each command that carries the script
          */
         <R> CompletionStage<R> send(NodeConnection node, ScriptCall<R> script, Runnable behind) {
+            ScriptQueue queue = node.queue();
+            if (queue == null) {
+                return sendNow(node, script, behind).thenApply(script.reader());
+            }
+            requireTime();
+            CompletableFuture<Object> reply = new CompletableFuture<>();
+            CompletionStage<R> read = reply.thenApply(script.reader());
+            queue.add(new QueuedScript(this, script, behind, reply));
+            return read;
+        }
+
+        /** Sends a script by its digest; one that the server does not know, after a restart or a failover, is sent again in full. */
+        CompletionStage<Object> sendNow(NodeConnection node, ScriptCall<?> script, Runnable behind) {
             requireTime();
             RedisFuture<Object> known =
                     node.commands().evalsha(script.script().sha(), script.type(), script.keys(), script.args());
@@ -138,8 +151,7 @@ final class RedisCalls {
                                 .eval(script.script().text(), script.type(), script.keys(), script.args());
                         behind.run();
                         return track(node, whole);
-                    })
-                    .thenApply(script.reader());
+                    });
         }
 
         /**
@@ -156,6 +168,15 @@ final class RedisCalls {
             }
             command.cancel(true);
             return command;
+        }
+
+        CallName name() {
+            return name;
+        }
+
+        /** Whether the call has failed or timed out, so that nothing more may be sent for it. */
+        boolean isOver() {
+            return over;
         }
 
         /** To be called before something is sent: what comes too late must not be sent at all. */

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to one server, a server behind sentinels, or a cluster: connections that are opened on first use and again on the
@@ -61,8 +62,21 @@ interface RedisConnections {
      *
      * @param heard counts what the server has answered, and new connections; one number for each server
      * @param reconnect drops this connection, and no later one; the next use opens one
+     * @param queue orders and batches the scripts; null to send each one directly, as in a cluster, where a script covers one slot
      */
-    record NodeConnection(RedisClusterAsyncCommands<String, String> commands, AtomicLong heard, Runnable reconnect) {
+    record NodeConnection(
+            RedisClusterAsyncCommands<String, String> commands,
+            AtomicLong heard,
+            Runnable reconnect,
+            @Nullable ScriptQueue queue) {
+
+        NodeConnection(RedisClusterAsyncCommands<String, String> commands, AtomicLong heard, Runnable reconnect) {
+            this(commands, heard, reconnect, null);
+        }
+
+        NodeConnection withQueue(ScriptQueue queue) {
+            return new NodeConnection(commands, heard, reconnect, queue);
+        }
 
         /** Opens the connection anew if no answer has come since, once for all calls that ask for it at the same time. */
         void endIfSilentSince(long heardBefore) {

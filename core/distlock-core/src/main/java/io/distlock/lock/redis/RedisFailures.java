@@ -28,6 +28,8 @@ final class RedisFailures {
 
     private static final Pattern READ_ONLY = code("READONLY");
 
+    private static final Pattern NO_PERMISSION = code("NOPERM");
+
     private static final String ACL_RULES =
             ACL_COMMANDS + " ~<prefix>:* &<prefix>:hints:* (in a cluster also +cluster)";
 
@@ -125,6 +127,11 @@ final class RedisFailures {
     /** Whether the server is a replica and refused to write. */
     static boolean isReadOnly(Throwable failure) {
         return has(failure, READ_ONLY);
+    }
+
+    /** Whether the user's ACL rejected the command or one of its keys. */
+    static boolean isForbidden(Throwable failure) {
+        return has(failure, NO_PERMISSION);
     }
 
     static boolean hasCode(Throwable failure, String code) {

@@ -12,10 +12,12 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.netty.util.Timeout;
 import io.netty.util.Timer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The connection to one server, or to the master that sentinels name, which it follows through failovers. */
 final class StandaloneConnections implements RedisConnections {
@@ -32,22 +34,27 @@ final class StandaloneConnections implements RedisConnections {
     private final RedisURI uri;
     private final LazyConnection<StatefulRedisConnection<String, String>> connection;
     private final SentinelWatch sentinels;
+    private final KeySpaceProbe probe;
     private final AtomicLong heard = new AtomicLong();
+
+    /** The latest connection with its queue, set before {@link #connection} returns it. */
+    private volatile @Nullable NodeConnection latest;
 
     /** One address may lead to a cluster of one master, or to a proxy before many: these take no keys of several slots. */
     private volatile boolean groupsBySlot;
 
-    StandaloneConnections(RedisClient client, RedisURI uri) {
+    StandaloneConnections(RedisClient client, RedisURI uri, KeySpace keySpace) {
         this.client = client;
         this.uri = uri;
         this.sentinels = new SentinelWatch(client, uri);
+        this.probe = new KeySpaceProbe(keySpace);
         // a new connection asks the sentinels and does not wait for the back-off of the client's own reconnection
-        this.connection = new LazyConnection<>(this::connect, StatefulConnection::isOpen);
+        this.connection = new LazyConnection<>(() -> connect().thenApply(this::use), StatefulConnection::isOpen);
     }
 
     @Override
     public CompletableFuture<NodeConnection> commands(String key) {
-        return connection.get().thenApply(open -> new NodeConnection(open.async(), heard, () -> connection.drop(open)));
+        return connection.get().thenApply(open -> Objects.requireNonNull(latest));
     }
 
     @Override
@@ -100,7 +107,18 @@ final class StandaloneConnections implements RedisConnections {
 
     @Override
     public CompletableFuture<Void> close() {
-        return CompletableFuture.allOf(sentinels.close(), connection.close());
+        NodeConnection node = latest;
+        ScriptQueue queue = node == null ? null : node.queue();
+        CompletableFuture<Void> closed =
+                queue == null ? connection.close() : queue.whenDrained().thenCompose(done -> connection.close());
+        return CompletableFuture.allOf(sentinels.close(), closed);
+    }
+
+    private StatefulRedisConnection<String, String> use(StatefulRedisConnection<String, String> open) {
+        NodeConnection direct = new NodeConnection(open.async(), heard, () -> connection.drop(open));
+        latest = direct.withQueue(
+                new ScriptQueue(direct, client.getResources().eventExecutorGroup(), probe, this::groupBySlot));
+        return open;
     }
 
     /**

@@ -1,0 +1,140 @@
+package io.distlock.lock.redis;
+
+import io.distlock.lock.LockStoreException;
+import io.distlock.lock.redis.LuaScript.ScriptCall;
+import io.distlock.lock.redis.RedisConnections.NodeConnection;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.RedisNoScriptException;
+import io.lettuce.core.ScriptOutputType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Acquires and releases of different locks that travel in one command, {@code batch.lua}. Each call receives its own result or error. If
+ * one call times out, the command is cancelled, and the outcome of all its calls is unknown. Immutable.
+ */
+final class ScriptBatch {
+
+    private final NodeConnection node;
+    private final List<QueuedScript> members; // acquires first
+    private final int acquires;
+    private final Consumer<Throwable> whenRejected;
+
+    /**
+     * Creates a batch of the calls that have not timed out.
+     *
+     * @param whenRejected called if the server does not accept these keys in one script; the calls are then sent separately
+     */
+    ScriptBatch(NodeConnection node, List<QueuedScript> scripts, Consumer<Throwable> whenRejected) {
+        this.node = node;
+        this.whenRejected = whenRejected;
+        this.members = new ArrayList<>(scripts.size());
+        int count = 0;
+        for (QueuedScript queued : scripts) {
+            if (!queued.call().isOver()) {
+                members.add(isAcquire(queued.script()) ? count++ : members.size(), queued);
+            }
+        }
+        this.acquires = count;
+    }
+
+    static boolean accepts(ScriptCall<?> script) {
+        return isAcquire(script) || script.script().sha().equals(LuaScript.RELEASE.sha());
+    }
+
+    private static boolean isAcquire(ScriptCall<?> script) {
+        return script.script().sha().equals(LuaScript.ACQUIRE.sha());
+    }
+
+    /** Sends the batch. The stage completes once nothing of it will be sent again, and exceptionally unless the server ran it. */
+    CompletionStage<?> send() {
+        return send(false);
+    }
+
+    private CompletionStage<Void> send(boolean withText) {
+        if (members.isEmpty()) {
+            return CompletableFuture.failedFuture(new CancellationException("All calls of the batch have timed out"));
+        }
+        CompletionStage<Void> delivered;
+        try {
+            delivered = write(withText).thenAccept(this::deliver);
+        } catch (RuntimeException e) {
+            delivered = CompletableFuture.failedFuture(e);
+        }
+        return delivered.exceptionallyCompose(failure -> recover(RedisFailures.causeOf(failure), withText));
+    }
+
+    private RedisFuture<List<Object>> write(boolean withText) {
+        List<String> allKeys = new ArrayList<>();
+        List<String> allArgs = new ArrayList<>();
+        allArgs.add(members.get(0).script().args()[0]); // the margin, with which the arguments of each script begin
+        allArgs.add(Integer.toString(acquires));
+        for (QueuedScript member : members) {
+            Collections.addAll(allKeys, member.script().keys());
+            String[] own = member.script().args();
+            for (int i = 1; i < own.length; i++) {
+                allArgs.add(own[i]);
+            }
+        }
+        String[] keys = allKeys.toArray(String[]::new);
+        String[] args = allArgs.toArray(String[]::new);
+        RedisFuture<List<Object>> command = withText
+                ? node.commands().eval(LuaScript.BATCH.text(), ScriptOutputType.MULTI, keys, args)
+                : node.commands().evalsha(LuaScript.BATCH.sha(), ScriptOutputType.MULTI, keys, args);
+        for (QueuedScript member : members) {
+            member.call().track(node, command);
+            member.behind().run();
+        }
+        return command;
+    }
+
+    private void deliver(List<Object> replies) {
+        if (replies.size() != members.size()) {
+            throw new LockStoreException(
+                    "Redis returned %d results for a batch of %d calls".formatted(replies.size(), members.size()));
+        }
+        for (int i = 0; i < replies.size(); i++) {
+            Object reply = replies.get(i);
+            CompletableFuture<Object> result = members.get(i).reply();
+            if (reply instanceof String error) {
+                RedisCommandExecutionException failure = new RedisCommandExecutionException(error);
+                if (RedisFailures.isReadOnly(failure)) {
+                    node.reconnect().run();
+                }
+                result.completeExceptionally(failure);
+            } else {
+                // the client wraps the single number that acquire.lua returns for a free lock
+                result.complete(i < acquires && reply instanceof Long ? List.of(reply) : reply);
+            }
+        }
+    }
+
+    /** Only a command that certainly did not run is sent again: a repeated release would report that the lock was not held. */
+    private CompletionStage<Void> recover(Throwable failure, boolean hadText) {
+        if (failure instanceof RedisNoScriptException && !hadText) {
+            return new ScriptBatch(node, members, whenRejected).send(true);
+        }
+        if (RedisFailures.isCrossSlot(failure) || RedisFailures.isForbidden(failure)) {
+            whenRejected.accept(failure);
+            CompletableFuture<?>[] replies =
+                    members.stream().map(member -> member.sendAlone(node)).toArray(CompletableFuture<?>[]::new);
+            return CompletableFuture.allOf(replies).thenCompose(done -> CompletableFuture.failedFuture(failure));
+        }
+        for (QueuedScript member : members) {
+            member.reply()
+                    .completeExceptionally(failure instanceof CancellationException ? abandoned(member) : failure);
+        }
+        return CompletableFuture.failedFuture(failure);
+    }
+
+    private static LockStoreException abandoned(QueuedScript member) {
+        return new LockStoreException("Redis did not respond to %s in time; whether it took effect is unknown"
+                .formatted(member.call().name()));
+    }
+}
