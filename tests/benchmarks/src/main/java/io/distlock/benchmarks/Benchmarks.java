@@ -2,6 +2,7 @@ package io.distlock.benchmarks;
 
 import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.QuorumLocks;
+import io.distlock.benchmarks.lock.RedisAgainstShedLock;
 import io.distlock.benchmarks.lock.RedisLocks;
 import io.distlock.benchmarks.lock.ZooKeeperLocks;
 import io.distlock.benchmarks.measure.Subject;
@@ -65,6 +66,8 @@ public final class Benchmarks {
         return new TreeMap<>(Map.of(
                 "redis",
                 new RedisLocks(arguments.locks(), arguments.latency()),
+                "redis-shedlock",
+                new RedisAgainstShedLock(),
                 "zookeeper",
                 new ZooKeeperLocks(arguments.locks()),
                 "quorum",

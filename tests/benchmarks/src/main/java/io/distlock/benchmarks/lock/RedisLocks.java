@@ -73,7 +73,7 @@ public record RedisLocks(LockSelection selection, Duration latency) implements S
         }
     }
 
-    private static LockClient distlock(ClientResources resources, Route route, ReleaseMode release, Duration keepIdle) {
+    static LockClient distlock(ClientResources resources, Route route, ReleaseMode release, Duration keepIdle) {
         RedisClient client = RedisClient.create(resources);
         client.setOptions(LockClients.options());
         RedisURI uri = RedisURI.create(uri(route));
@@ -85,7 +85,7 @@ public record RedisLocks(LockSelection selection, Duration latency) implements S
         return "redis://" + HOST + ":" + route.port();
     }
 
-    private static LettuceConnectionFactory spring(ClientResources resources, Route route) {
+    static LettuceConnectionFactory spring(ClientResources resources, Route route) {
         LettuceConnectionFactory connections = new LettuceConnectionFactory(
                 new RedisStandaloneConfiguration(HOST, route.port()),
                 LettuceClientConfiguration.builder().clientResources(resources).build());
