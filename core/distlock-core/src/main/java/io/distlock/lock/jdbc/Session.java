@@ -1,5 +1,6 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.jdbc.AutoCommittedWrite;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -36,10 +37,11 @@ record Session(Connection connection, int queryTimeoutSeconds) {
         }
     }
 
+    /** Fails with an unknown outcome if the write was cancelled, even if the server reports success. */
     int update(String sql, List<? extends @Nullable Object> parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, parameters);
-            return statement.executeUpdate();
+            return AutoCommittedWrite.execute(statement);
         }
     }
 
