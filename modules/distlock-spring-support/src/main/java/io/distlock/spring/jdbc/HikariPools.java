@@ -4,6 +4,8 @@ import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
@@ -33,16 +35,15 @@ final class HikariPools {
             HikariDataSource pool = new CredentialsFollowingPool(original);
             original.copyStateTo(pool);
             connections(original, timeout)
-                    .map(source -> new BoundedLogin(source, loginTimeout(timeout)))
-                    .ifPresent(pool::setDataSource);
+                    .ifPresent(source -> pool.setDataSource(logins(source, timeout)));
             return reserve(
                     pool, original.getPoolName() == null ? name : original.getPoolName() + "-" + name, size, timeout);
         });
     }
 
     static ReservedPool over(DataSource connections, String name, int size, Duration timeout) {
-        HikariDataSource pool = new HikariDataSource();
-        pool.setDataSource(new BoundedLogin(connections, loginTimeout(timeout)));
+        HikariDataSource pool = new SingleLoginPool();
+        pool.setDataSource(logins(connections, timeout));
         return reserve(pool, name, size, timeout);
     }
 
@@ -65,16 +66,20 @@ final class HikariPools {
     private static ReservedPool reserve(HikariDataSource pool, String name, int size, Duration timeout) {
         pool.setPoolName(name);
         pool.setMaximumPoolSize(size);
-        pool.setMinimumIdle(0);
+        pool.setMinimumIdle(1); // see SingleLoginPool
         // Fail before the caller times out, so that it sees the cause.
         pool.setInitializationFailTimeout(1);
-        pool.setConnectionTimeout(Math.max(TIMEOUT_MIN_MILLIS, timeout.toMillis() / 2));
+        pool.setConnectionTimeout(Math.max(TIMEOUT_MIN_MILLIS, timeout.toMillis() * 4 / 5));
         pool.setValidationTimeout(Math.min(pool.getValidationTimeout(), pool.getConnectionTimeout()));
         pool.setLeakDetectionThreshold(0); // a connection that listens for notifications stays borrowed
         pool.setAutoCommit(true);
         pool.setReadOnly(false);
-        pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
+        pool.setTransactionIsolation(null); // see ReadCommittedLogin
         return new ReservedPool(pool, pool::close);
+    }
+
+    private static DataSource logins(DataSource connections, Duration timeout) {
+        return new BoundedLogin(new ReadCommittedLogin(connections), loginTimeout(timeout));
     }
 
     /** Follows HikariCP's order of precedence. Empty if the new pool creates a private instance of a data source class. */
@@ -118,8 +123,26 @@ final class HikariPools {
         }
     }
 
+    /**
+     * Uses the connection with which HikariCP checks its settings, so that the first call needs only one login. HikariCP keeps it only if
+     * the pool has a minimum size, which is lifted once the pool has started.
+     */
+    private static class SingleLoginPool extends HikariDataSource {
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            try {
+                return super.getConnection();
+            } finally {
+                if (getMinimumIdle() > 0 && isRunning()) {
+                    setMinimumIdle(0);
+                }
+            }
+        }
+    }
+
     /** HikariCP calls these methods at each login, unless a credentials provider is set. */
-    private static final class CredentialsFollowingPool extends HikariDataSource {
+    private static final class CredentialsFollowingPool extends SingleLoginPool {
 
         private final HikariDataSource original;
 

@@ -10,7 +10,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * A small pool that connects like a HikariCP or Druid pool of the application, with its current credentials, and that the application cannot
- * exhaust. Connections are writable, auto-committing and READ COMMITTED. Thread-safe.
+ * exhaust. Connections are writable and auto-committing. Users must work at any isolation level: it is usually READ COMMITTED, but the
+ * database's default on PostgreSQL. Thread-safe.
  */
 public final class ReservedPool implements AutoCloseable {
 

@@ -70,7 +70,10 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     OutboxTable table(String participant) {
-        return new OutboxTable(participant, new JdbcLocalTransactions(own()), timeout);
+        return new OutboxTable(
+                participant,
+                reserved.isPresent() ? new ReadCommittedTransactions(own()) : new JdbcLocalTransactions(own()),
+                timeout);
     }
 
     /** Runs pending migrations, then creates or checks the table. */

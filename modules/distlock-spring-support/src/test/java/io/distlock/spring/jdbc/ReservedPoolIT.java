@@ -1,0 +1,88 @@
+package io.distlock.spring.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.TestTimeout;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+class ReservedPoolIT {
+
+    private static DatabaseServer server;
+
+    @BeforeAll
+    static void startDatabase() {
+        server = DatabaseServer.start();
+    }
+
+    @AfterAll
+    static void stopDatabase() {
+        server.close();
+    }
+
+    /** Behind a transaction pooler, a session setting would apply to the transactions of other clients. */
+    @Test
+    void changesNoSessionSettingOnPostgres() {
+        server.createDatabase("strict");
+        new JdbcTemplate(server.dataSource())
+                .execute("ALTER DATABASE strict SET default_transaction_isolation = 'serializable'");
+        DataSource driver = DatabaseUrl.dataSource(server.jdbcUrl("strict"));
+        try (HikariDataSource application = new HikariDataSource()) {
+            application.setDataSource(driver);
+            try (ReservedPool reserved =
+                    ReservedPool.like(application, "test", 2, TestTimeout.LIMIT).orElseThrow()) {
+
+                assertThat(sessionSettings(reserved.dataSource())).isEqualTo(sessionSettings(driver));
+            }
+        }
+    }
+
+    @Test
+    void firstUseNeedsOneLoginAndIdleConnectionsMayStillClose() throws SQLException {
+        AtomicInteger logins = new AtomicInteger();
+        DataSource counting = new DelegatingDataSource(server.dataSource()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                logins.incrementAndGet();
+                return super.getConnection();
+            }
+        };
+        try (ReservedPool reserved =
+                ReservedPool.over(counting, "test", 1, TestTimeout.LIMIT).orElseThrow()) {
+            reserved.dataSource().getConnection().close();
+
+            assertThat(logins).hasValue(1);
+            assertThat(reserved.dataSource().unwrap(HikariDataSource.class).getMinimumIdle())
+                    .isZero();
+        }
+    }
+
+    @Test
+    void laterLoginsMayTakeMostOfTheTimeout() throws SQLException {
+        try (ReservedPool reserved = ReservedPool.over(server.dataSource(), "test", 2, Duration.ofSeconds(5))
+                .orElseThrow()) {
+
+            assertThat(reserved.dataSource().unwrap(HikariDataSource.class).getConnectionTimeout())
+                    .isEqualTo(4000);
+        }
+    }
+
+    private static List<String> sessionSettings(DataSource dataSource) {
+        return new JdbcTemplate(dataSource)
+                .queryForList(
+                        "SELECT name || '=' || setting FROM pg_settings WHERE source = 'session' ORDER BY name",
+                        String.class);
+    }
+}
