@@ -15,10 +15,23 @@ enum Claim {
     READS_NEXT("reads-next"),
     WRITES_NEXT("writes-next");
 
+    /** Occurs in the claims of waiters only. */
+    static final String WAITING_MARK = "-next:";
+
     private final String word;
 
     Claim(String word) {
         this.word = word;
+    }
+
+    /** The text that occurs in the claims of this owner only. */
+    static String markOf(Owner owner) {
+        return ":" + owner.value() + "@";
+    }
+
+    /** Whether a printed claim is of this kind. */
+    boolean describes(String claim) {
+        return claim.startsWith(word + ":");
     }
 
     static @Nullable String print(LockSlot slot, long now) {

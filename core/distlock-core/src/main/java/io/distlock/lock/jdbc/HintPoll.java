@@ -77,6 +77,11 @@ final class HintPoll {
         put(key, owner, false, lease);
     }
 
+    /** Present while listening for notifications keeps failing. */
+    Optional<String> warning() {
+        return notifications.flatMap(Notifications::warning);
+    }
+
     void close() {
         notifications.ifPresent(Notifications::close);
     }

@@ -185,7 +185,8 @@ public final class JdbcLockStore implements LockStore {
         }
         sweeper.wake();
         List<CompletableFuture<RenewalResult>> results = steps.runAll(renewals.stream()
-                .map(renewal -> step("renewal", renewal.key(), (rules, slot, now) -> rules.renew(slot, renewal, now)))
+                .map(renewal -> step("renewal", renewal.key(), (rules, slot, now) -> rules.renew(slot, renewal, now))
+                        .onBehalfOf(List.of(new RowStep.Party(renewal.key(), renewal.owner()))))
                 .toList());
         return RenewalResults.combine(
                 renewals,
@@ -284,8 +285,12 @@ public final class JdbcLockStore implements LockStore {
 
     @Override
     public CompletionStage<List<String>> warnings() {
-        return steps.run(new QueryStep<>(
-                "check of server settings", (table, session) -> ServerWarnings.look(session.connection())));
+        return steps.run(new QueryStep<>("check of server settings", (table, session) -> {
+            List<String> warnings = new ArrayList<>(ServerWarnings.look(session.connection()));
+            sweeper.warning().ifPresent(warnings::add);
+            hints.warning().ifPresent(warnings::add);
+            return warnings;
+        }));
     }
 
     @Override

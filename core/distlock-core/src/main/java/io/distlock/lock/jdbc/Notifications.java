@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings hints to a process that waits, or did so a moment ago, at once: by LISTEN and NOTIFY of PostgreSQL. Holds a connection while anybody waits, and only where a
- * message to itself arrives: behind a pooler that gives each transaction another session it does not. Thread-safe.
+ * Delivers wake-up notifications through PostgreSQL's LISTEN and NOTIFY, and holds a connection while calls wait. It does not listen behind
+ * a {@link Pooler}, where LISTEN would stay on a session that other clients use. Thread-safe.
  */
 final class Notifications {
 
@@ -40,10 +41,13 @@ final class Notifications {
     private final StepRunner steps;
     private final Set<String> processes;
     private final Consumer<List<Rows.GivenHint>> receiver;
+    private final BackgroundJob job =
+            new BackgroundJob(log, "Waiting for locks is slower because the store cannot listen for notifications");
     private @Nullable Thread thread; // this and the next two are guarded by this
     private long wantedUntilNanos;
     private long notBeforeNanos = System.nanoTime();
     private volatile boolean hears;
+    private volatile boolean pooled;
     private volatile boolean closed;
 
     /**
@@ -72,6 +76,11 @@ final class Notifications {
     /** Whether offers arrive, so that nobody has to look for them often. */
     boolean arrive() {
         return hears;
+    }
+
+    /** Present while listening keeps failing. */
+    Optional<String> warning() {
+        return job.warning();
     }
 
     /** Sends hints to other processes, whether they listen or not. */
@@ -103,7 +112,7 @@ final class Notifications {
     synchronized void want() {
         long now = System.nanoTime();
         wantedUntilNanos = now + IDLE_MAX.toNanos();
-        if (thread == null && !closed && now - notBeforeNanos >= 0) {
+        if (thread == null && !closed && !pooled && now - notBeforeNanos >= 0) {
             thread = new Thread(this::listen, "distlock-jdbc-hints");
             thread.setDaemon(true);
             thread.start();
@@ -137,13 +146,14 @@ final class Notifications {
         boolean worked = false;
         try (Connections.Borrowed borrowed = connections.borrow()) {
             try {
-                worked = listenOn(borrowed.connection());
+                pooled = Pooler.isBehind(borrowed.connection());
+                worked = !pooled && listenOn(borrowed.connection());
             } catch (SQLException e) {
                 borrowed.end();
                 throw e;
             }
         } catch (SQLException e) {
-            log.debug("Cannot listen for notifications; waiting calls poll the lock table instead", e);
+            job.failed(e);
         } finally {
             ended(worked);
         }
@@ -179,11 +189,11 @@ final class Notifications {
         long start = System.nanoTime();
         while (System.nanoTime() - start < TEST_MAX.toNanos()) {
             if (receive(postgres, TEST_MAX)) {
+                job.succeeded();
                 return true;
             }
         }
-        log.info(
-                "PostgreSQL does not deliver notifications on this connection (for example behind PgBouncer); waiting calls poll instead");
+        job.failed(new TimeoutException("a test notification did not arrive"));
         return false;
     }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PostgresRowWriter implements RowWriter {
 
+    /** A relation that limits the lock waits of the statement that reads {@code s.bound}. */
+    static final String BOUND = "(SELECT set_config('lock_timeout', '50ms', true) AS bound) s";
+
     private static final String TEXTS = "(SELECT CAST(? AS TEXT[]))";
     private static final String NUMBERS = "(SELECT CAST(? AS BIGINT[]))";
 
@@ -25,7 +28,7 @@ final class PostgresRowWriter implements RowWriter {
         this.upsert =
                 """
                 INSERT INTO distlock_lock (%3$s) SELECT %4$s
-                FROM (SELECT set_config('lock_timeout', '50ms', true) AS bound) s,
+                FROM %8$s,
                 unnest(%1$s, %2$s, %1$s, %1$s, %2$s, %2$s, %2$s, %2$s, %1$s, %1$s, %2$s, %2$s) AS v (%3$s, lease_micros)
                 WHERE s.bound IS NOT NULL
                 AND (SELECT %5$s) BETWEEN ? AND ?
@@ -43,7 +46,8 @@ final class PostgresRowWriter implements RowWriter {
                                 Write.values(now),
                                 now,
                                 LockTable.eachStateColumn("%1$s = excluded.%1$s"),
-                                OVERFLOW);
+                                OVERFLOW,
+                                BOUND);
         this.delete = "DELETE FROM distlock_lock WHERE lock_id IN (SELECT lock_id FROM distlock_lock"
                 + " WHERE lock_id BETWEEN ? AND ? AND keep_until_micros <= " + now
                 + " FOR UPDATE SKIP LOCKED) AND lock_id BETWEEN ? AND ?";

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * One attempt at steps on rows: at most one read, and one all-or-nothing write. A rejected batch is retried in halves, until the rows that
- * are locked or contended are on their own. Confined to the thread of {@link StepRunner}.
+ * are locked or contended are on their own. A step that is still overtaken then tries a {@link ClaimEdit}. Confined to the thread of {@link StepRunner}.
  */
 final class RowBatch {
 
@@ -45,15 +45,23 @@ final class RowBatch {
         if (steps.stream().allMatch(step -> step.yields(rows))) {
             return () -> steps.forEach(step -> step.postpone(YIELD));
         }
+        RowStep<?> first = steps.get(0);
+        boolean overtaken = ids.size() == 1 && first.isOvertaken(rows);
+        if (overtaken) {
+            steps.subList(1, steps.size()).clear(); // they stay in the queue
+        }
         List<Runnable> completions =
                 steps.stream().map(step -> step.applyTo(rows)).toList();
         Write write = rows.toWrite();
         if (predicted.isPresent() && write.changes().size() < ids.size()) {
             return () -> {}; // the write would not verify every prediction
         }
+        Optional<ClaimEdit> edit = overtaken
+                ? first.parties().stream().findFirst().flatMap(party -> ClaimEdit.of(write, party.owner()))
+                : Optional.empty();
         long start = System.nanoTime();
         try {
-            if (table.write(session, write)) {
+            if (edit.isPresent() ? table.write(session, edit.get()) : table.write(session, write)) {
                 return () -> {
                     completions.forEach(Runnable::run);
                     hints.accept(rows.hints());

@@ -22,6 +22,9 @@ final class RowStep<R> extends Step<R> {
     private static final long BACKOFF_MIN_NANOS = 250_000;
     private static final long BACKOFF_MAX_NANOS = 250_000_000;
 
+    /** One rejection is normal under contention. */
+    private static final int REJECTIONS_BEFORE_OVERTAKEN = 2;
+
     private final List<String> ids;
     private final Function<Rows, R> change;
     private List<Party> parties = List.of();
@@ -32,6 +35,7 @@ final class RowStep<R> extends Step<R> {
     private boolean attempted;
     private int batchRowsMax = StepQueue.BATCH_MAX;
     private List<Long> rejectedRevisions = List.of();
+    private int rejections;
     private long backoffNanos;
 
     RowStep(String name, List<String> ids, Function<Rows, R> change) {
@@ -104,8 +108,8 @@ final class RowStep<R> extends Step<R> {
      * means that they are locked.
      */
     void isolate(Rows rejected, Duration delayMin) {
-        List<Long> revisions =
-                ids.stream().map(id -> rejected.row(id).revision()).toList();
+        List<Long> revisions = revisionsIn(rejected);
+        rejections++;
         backoffNanos = revisions.equals(rejectedRevisions)
                 ? Math.min(2 * backoffNanos + BACKOFF_MIN_NANOS, BACKOFF_MAX_NANOS)
                 : 0;
@@ -113,6 +117,15 @@ final class RowStep<R> extends Step<R> {
         limitBatch(1);
         postpone(delayMin.plusNanos(backoffNanos));
         explainTimeout(". Another session has locked or keeps changing its row in table " + LockTable.NAME);
+    }
+
+    /** Whether other processes keep changing the row between this step's read and its write. */
+    boolean isOvertaken(Rows read) {
+        return rejections >= REJECTIONS_BEFORE_OVERTAKEN && !revisionsIn(read).equals(rejectedRevisions);
+    }
+
+    private List<Long> revisionsIn(Rows rows) {
+        return ids.stream().map(id -> rows.asRead(id).revision()).toList();
     }
 
     /** Computes the changes, and returns the action that completes the step once they are written. */

@@ -88,7 +88,8 @@ final class Rows {
         return hints;
     }
 
-    private LockRow asRead(String id) {
+    /** The row without the changes of the steps. */
+    LockRow asRead(String id) {
         return before.getOrDefault(id, LockRow.absent(id));
     }
 }

@@ -258,6 +258,9 @@ final class StepRunner implements AutoCloseable {
             if (isDatabaseNamed) {
                 DatabaseMetaData database = connection.getMetaData();
                 log.info("Locks are on {} {}", database.getDatabaseProductName(), database.getDatabaseProductVersion());
+                if (known.platform().equals(PostgresDriver.PLATFORM) && PostgresDriver.isPresent()) {
+                    Pooler.report(connection);
+                }
             }
         }
         return known;

@@ -17,6 +17,8 @@ final class Sweeper {
     private final StepRunner steps;
     private final Duration interval;
     private final AtomicBoolean planned = new AtomicBoolean();
+    private final BackgroundJob job =
+            new BackgroundJob(log, "Table " + LockTable.NAME + " grows because its expired rows cannot be deleted");
 
     Sweeper(StepRunner steps, Duration interval) {
         this.steps = steps;
@@ -30,6 +32,11 @@ final class Sweeper {
         }
     }
 
+    /** Present while passes keep failing. */
+    Optional<String> warning() {
+        return job.warning();
+    }
+
     /** Starts a pass. */
     void sweep() {
         sweepAfter("");
@@ -41,11 +48,12 @@ final class Sweeper {
         page.postpone(Duration.ZERO);
         steps.run(page).whenComplete((next, failure) -> {
             if (failure != null) {
-                log.debug("Could not delete expired lock rows; the next pass retries", failure);
-            }
-            if (failure == null && next.isPresent()) {
+                job.failed(failure);
+                endPass();
+            } else if (next.isPresent()) {
                 sweepAfter(next.get());
             } else {
+                job.succeeded();
                 endPass();
             }
         });

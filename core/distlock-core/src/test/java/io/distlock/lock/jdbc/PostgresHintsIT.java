@@ -6,6 +6,7 @@ import com.zaxxer.hikari.HikariPoolMXBean;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.rules.Hint;
+import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
@@ -92,6 +93,25 @@ class PostgresHintsIT extends LockStoreFixture {
             assertThat(pool.getActiveConnections()).isZero();
         }
         eventually(() -> pool.getActiveConnections() == 0);
+    }
+
+    /** A pooler identifies itself to the driver with another process ID than that of the session. */
+    @Test
+    void nothingListensBehindAPooler() {
+        RecordedSql sql = new RecordedSql();
+        sql.rewrite(text -> text.replace("pg_backend_pid()", "0"));
+        take(owner("p1"));
+        try (LockStore pooled = JdbcLockStore.create(sql.record(database.dataSource()), JdbcLockStoreContract.OPTIONS)) {
+            pooled.listen("p2", new RecordedHints());
+            busy(answer(pooled.acquire(new AcquireCommand(key, owner("p2"), LEASE, 1, true, "test"))));
+
+            eventually(() -> sql.all().stream()
+                            .filter(text -> text.contains("pg_backend_pid()") || text.contains("LISTEN"))
+                            .count()
+                    >= 2); // once for the store, once for its listener
+        }
+
+        assertThat(sql.all()).noneMatch(text -> text.contains("LISTEN"));
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /** Records the statements and commits sent through a data source; each entry of a JDBC batch counts. Thread-safe. */
@@ -16,8 +18,13 @@ final class RecordedSql {
     private static final Set<String> REQUESTS =
             Set.of("execute", "executeQuery", "executeUpdate", "addBatch", "commit");
 
+    /** In H2, the write of an existing row begins by locking it. */
+    private static final String H2_WRITE = "SELECT lock_id FROM distlock_lock WHERE (lock_id = ?";
+
     private final List<String> statements = new CopyOnWriteArrayList<>();
     private final AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});
+    private volatile Consumer<String> beforeEachWrite = sql -> {};
+    private volatile UnaryOperator<String> rewrite = UnaryOperator.identity();
 
     DataSource record(DataSource target) {
         return (DataSource) proxy(DataSource.class, target, "");
@@ -26,6 +33,16 @@ final class RecordedSql {
     /** Runs an action on the store's thread, just before its next INSERT or UPDATE. */
     void beforeNextWrite(Runnable action) {
         beforeWrite.set(action);
+    }
+
+    /** As {@link #beforeNextWrite}, for every write. The action receives the statement. */
+    void beforeEachWrite(Consumer<String> action) {
+        beforeEachWrite = action;
+    }
+
+    /** Changes statements on their way to the database, as a proxy could. The original text is recorded. */
+    void rewrite(UnaryOperator<String> rewrite) {
+        this.rewrite = rewrite;
     }
 
     List<String> all() {
@@ -51,6 +68,14 @@ final class RecordedSql {
                 if (sql.startsWith("INSERT") || sql.startsWith("UPDATE")) {
                     beforeWrite.getAndSet(() -> {}).run();
                 }
+                if (sql.startsWith("INSERT") || sql.startsWith("UPDATE") || sql.startsWith(H2_WRITE)) {
+                    beforeEachWrite.accept(sql);
+                }
+            }
+            boolean takesSql = method.getName().equals("prepareStatement")
+                    || method.getName().startsWith("execute");
+            if (takesSql && arguments != null) {
+                arguments[0] = rewrite.apply(sql);
             }
             try {
                 Object result = method.invoke(target, arguments);

@@ -34,8 +34,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,6 +59,8 @@ class WritePathIT extends LockStoreFixture {
     private static final JdbcLockStoreOptions OPTIONS = JdbcLockStoreOptions.defaults()
             .withCommandTimeout(TestTimeout.NEVER)
             .withTokenMargin(TestTimeout.NEVER);
+
+    private static final int OVERTAKEN_MAX = 30;
 
     private static DatabaseServer server;
     private static LockDatabase database;
@@ -297,14 +301,132 @@ class WritePathIT extends LockStoreFixture {
                         .mapToObj("('distlock/w:%d', 1, NULL, '', 0, 1, 0, 0, NULL, NULL, 1)"::formatted)
                         .collect(Collectors.joining(", ")));
         take("held");
-        try (StepRunner steps =
-                        new StepRunner(new Connections(sql.record(database.dataSource()), TestTimeout.NEVER), OPTIONS);
+        DataSource safeUpdates = DatabaseUrl.dataSource(
+                server.jdbcUrl() + (DatabaseServer.isPostgres() ? "" : "&sessionVariables=sql_safe_updates=1"));
+        try (StepRunner steps = new StepRunner(new Connections(sql.record(safeUpdates), TestTimeout.NEVER), OPTIONS);
                 Connection other = begin("DELETE FROM distlock_lock WHERE lock_id = 'distlock/w:1'")) {
             new Sweeper(steps, TestTimeout.NEVER).sweep();
 
             eventually(() -> leftovers().equals(Set.of("distlock/w:1", "distlock/w:held")));
             other.rollback();
         }
+    }
+
+    @Test
+    void sweeperThatKeepsFailingIsReportedUntilItSucceeds() {
+        sql.rewrite(text -> text.startsWith("DELETE") ? "DELETE FROM distlock_lock WHERE no_such_column = 1" : text);
+        try (LockStore sweeping = JdbcLockStore.create(
+                sql.record(database.dataSource()), OPTIONS.withTokenMargin(Duration.ofMillis(10)))) {
+            granted(answer(sweeping.acquire(new AcquireCommand(key, owner, Duration.ofMillis(10), 1, false, "test"))));
+            Callable<Boolean> isReported =
+                    () -> answer(sweeping.warnings()).stream().anyMatch(warning -> warning.contains("expired rows"));
+
+            eventually(isReported);
+            sql.rewrite(text -> text);
+            eventually(() -> !isReported.call() && leftovers().isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowReaderAcquiresRenewsAndReleasesWhileOthersKeepChangingTheRow(boolean inH2) {
+        RecordedSql slow = inH2 ? new RecordedSql() : sql;
+        try (LockDatabase h2 = inH2 ? LockDatabase.h2() : null) {
+            DataSource dataSource = (inH2 ? h2 : database).dataSource();
+            try (LockStore near = JdbcLockStore.create(dataSource, OPTIONS);
+                    LockStore far = JdbcLockStore.create(slow.record(dataSource), OPTIONS)) {
+                AtomicInteger overtaken = new AtomicInteger();
+                slow.beforeEachWrite(text -> readBriefly(near, overtaken));
+
+                granted(answer(far.acquire(reading(owner))));
+                assertThat(answer(far.renew(List.of(new Renewal(key, owner, Duration.ofDays(2))))))
+                        .containsExactly(RenewalResult.RENEWED);
+                assertThat(answer(near.inspect(key)).orElseThrow().leaseLeft()).isGreaterThan(Duration.ofDays(1));
+                busy(answer(near.acquire(new AcquireCommand(key, owner("near"), LEASE, 1, false, "test"))));
+                assertThat(answer(far.release(key, owner, Duration.ZERO))).isEqualTo(ReleaseOutcome.RELEASED);
+
+                assertThat(overtaken).hasValueLessThan(OVERTAKEN_MAX);
+                assertThat(answer(near.inspect(key))).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void slowWriterJoinsTheQueueWhileReadersKeepChangingTheRow() {
+        try (LockStore near = JdbcLockStore.create(database.dataSource(), OPTIONS)) {
+            granted(answer(near.acquire(reading(owner("near")))));
+            AtomicInteger overtaken = new AtomicInteger();
+            sql.beforeEachWrite(text -> readBriefly(near, overtaken));
+
+            busy(ask(owner));
+
+            assertThat(overtaken).hasValueLessThan(OVERTAKEN_MAX);
+            assertThat(database.query("SELECT claims FROM distlock_lock"))
+                    .singleElement()
+                    .asString()
+                    .matches("reads:\\S+ writes-next:" + owner.value() + "@\\d+");
+        }
+    }
+
+    @Test
+    void slowReaderIsNotAdmittedAfterAWriter() {
+        try (LockStore near = JdbcLockStore.create(database.dataSource(), OPTIONS)) {
+            whileOvertakenBy(
+                    near,
+                    () -> granted(answer(
+                            near.acquire(new AcquireCommand(key, owner("near"), TestTimeout.NEVER, 1, false, "w")))));
+
+            busy(answer(store.acquire(reading(owner))));
+        }
+    }
+
+    @Test
+    void slowReaderDoesNotRenewALockThatWasReleasedByForce() {
+        long token = granted(answer(store.acquire(reading(owner)))).lastToken();
+        try (LockStore near = JdbcLockStore.create(database.dataSource(), OPTIONS)) {
+            whileOvertakenBy(near, () -> answer(near.forceRelease(key, token)));
+
+            assertThat(renew(owner)).isEqualTo(RenewalResult.LOST);
+        }
+    }
+
+    /** The proxy follows the usual rule: a SELECT without FOR UPDATE goes to a replica, which here has no rows yet. */
+    @Test
+    void readsThatAProxySendsToAReplicaDecideNothing() throws SQLException {
+        sql.rewrite(text -> text.startsWith("SELECT") && !text.contains("FOR UPDATE") ? onReplica(text) : text);
+        granted(answer(openFor("p1").acquire(reading(owner))));
+        assertThat(renew(owner)).isEqualTo(RenewalResult.RENEWED);
+
+        try (Connection other = begin("DELETE FROM distlock_lock")) {
+            assertThat(answer(store.inspect(key))).as("a read waits for no row").isPresent();
+            assertThat(answer(open().list(Optional.empty(), 10)).locks()).hasSize(1);
+            other.rollback();
+        }
+
+        assertThat(answer(open().release(key, owner, Duration.ZERO))).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void storeThatCannotReadFromThePrimaryFailsAndSaysWhy() {
+        sql.rewrite(WritePathIT::onReplica);
+
+        assertThatThrownBy(() -> release(owner)).hasStackTraceContaining("read-only replica");
+    }
+
+    @Test
+    void onlyADirectConnectionToPostgresListens() {
+        take(owner);
+        LockStore waiting = openFor("p2");
+        waiting.listen("p2", new RecordedHints());
+        busy(ask(owner("p2")));
+        if (DatabaseServer.isDefault()) {
+            eventually(() -> sql.all().contains("LISTEN \"distlock_p2\""));
+        }
+
+        waiting.close(); // waits for the thread that would listen
+
+        assertThat(sql.all().stream().anyMatch(text -> text.startsWith("LISTEN")))
+                .isEqualTo(DatabaseServer.isDefault());
     }
 
     @ParameterizedTest
@@ -390,6 +512,38 @@ class WritePathIT extends LockStoreFixture {
                                     ? "schema 'public' of database 'sales'"
                                     : "in database 'sales'");
         }
+    }
+
+    private AcquireCommand reading(Owner reader) {
+        return new AcquireCommand(key, reader, TestTimeout.NEVER, 1, false, true, "test");
+    }
+
+    /** Changes the row. It stops at the limit, so that a store that needs a quiet row fails the test instead of hanging. */
+    private void readBriefly(LockStore near, AtomicInteger count) {
+        if (count.incrementAndGet() < OVERTAKEN_MAX) {
+            Owner reader = owner("near");
+            answer(near.acquire(reading(reader)));
+            answer(near.release(key, reader, Duration.ZERO));
+        }
+    }
+
+    /** Defeats the writes of whole rows, and runs the action once, just before a write of one claim. */
+    private void whileOvertakenBy(LockStore near, Runnable action) {
+        AtomicInteger overtaken = new AtomicInteger();
+        sql.beforeEachWrite(text -> {
+            if (text.startsWith("UPDATE")) {
+                sql.beforeEachWrite(next -> {});
+                action.run();
+            } else {
+                readBriefly(near, overtaken);
+            }
+        });
+    }
+
+    private static String onReplica(String select) {
+        return select.replace("pg_is_in_recovery()", "TRUE")
+                .replace("@@read_only", "1")
+                .replace("distlock_lock WHERE", "distlock_lock WHERE 1 = 0 AND");
     }
 
     private static List<String> settings(DataSource pool) throws SQLException {
