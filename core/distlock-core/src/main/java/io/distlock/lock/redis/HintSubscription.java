@@ -1,5 +1,7 @@
 package io.distlock.lock.redis;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.LockStoreListener;
 import io.lettuce.core.RedisConnectionException;
@@ -21,6 +23,8 @@ final class HintSubscription implements Subscription.Subscriber {
     private final Runnable whenOpen;
     private final Subscription subscription;
 
+    private volatile @Nullable String warning;
+
     /** @param whenOpen called after each subscription, the first one and those after a reconnection */
     HintSubscription(RedisConnections connections, String channel, LockStoreListener listener, Runnable whenOpen) {
         this.connections = connections;
@@ -32,6 +36,11 @@ final class HintSubscription implements Subscription.Subscriber {
 
     void open() {
         subscription.open();
+    }
+
+    /** Present while the subscription keeps failing. */
+    Optional<String> warning() {
+        return Optional.ofNullable(warning);
     }
 
     /** Ends the subscription; the future is done when its connection is closed. */
@@ -46,6 +55,7 @@ final class HintSubscription implements Subscription.Subscriber {
 
     @Override
     public void onSubscribed(String to) {
+        warning = null;
         tell(listener::onHintsMissed);
         whenOpen.run();
     }
@@ -59,15 +69,18 @@ final class HintSubscription implements Subscription.Subscriber {
     }
 
     @Override
-    public void onUnavailable(Throwable failure) {
+    public void onUnavailable(Throwable failure, boolean isFirst) {
         boolean isAway = RedisFailures.causeOf(failure) instanceof RedisConnectionException;
-        log.warn(
-                "{}; retrying: {}",
-                isAway
-                        ? "Redis cannot be used, so no lock can be acquired for now"
-                        : "No wake-up notifications on channel " + channel + " for now, so waiting for locks is slower",
-                RedisFailures.describe(new CallName("subscription", channel), failure)
-                        .getMessage());
+        String problem = "%s; retrying: %s"
+                .formatted(
+                        isAway
+                                ? "Redis cannot be used, so no lock can be acquired for now"
+                                : "No wake-up notifications on channel " + channel + " for now, so waiting for locks is slower",
+                        RedisFailures.describe(new CallName("subscription", channel), failure).getMessage());
+        warning = isAway ? null : problem; // health reports an unreachable server by itself
+        if (isFirst) {
+            log.warn(problem);
+        }
     }
 
     private void tell(Runnable hint) {

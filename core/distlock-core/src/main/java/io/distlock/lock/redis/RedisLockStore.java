@@ -220,7 +220,9 @@ public final class RedisLockStore implements LockStore {
 
     @Override
     public CompletionStage<List<String>> warnings() {
-        return warnings.look();
+        return warnings.look().thenApply(found -> Stream.concat(
+                        found.stream(), subscriptions.stream().flatMap(one -> one.warning().stream()))
+                .toList());
     }
 
     @Override

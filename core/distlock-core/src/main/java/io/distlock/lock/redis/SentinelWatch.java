@@ -157,7 +157,10 @@ final class SentinelWatch {
         }
 
         @Override
-        public void onUnavailable(Throwable failure) {
+        public void onUnavailable(Throwable failure, boolean isFirst) {
+            if (!isFirst) {
+                return;
+            }
             Throwable cause = RedisFailures.causeOf(failure);
             log.warn(
                     "Cannot subscribe to Redis sentinel {}:{}, so locks may stay on a former master for about ten"

@@ -35,8 +35,8 @@ final class Subscription {
 
         void onMessage(String channel, String text);
 
-        /** Called for the first of consecutive failed attempts. */
-        void onUnavailable(Throwable failure);
+        /** Called for each failed attempt, and tells whether it is the first of consecutive ones. */
+        void onUnavailable(Throwable failure, boolean isFirst);
     }
 
     private static final Logger log = LoggerFactory.getLogger(Subscription.class);
@@ -123,9 +123,7 @@ final class Subscription {
         if (closed) {
             return;
         }
-        if (millis == RETRY_MIN_MILLIS) {
-            subscriber.onUnavailable(failure);
-        }
+        subscriber.onUnavailable(failure, millis == RETRY_MIN_MILLIS);
         try {
             long next = Math.min(2 * millis, RETRY_MAX_MILLIS);
             timer.newTimeout(ignored -> open(next), millis, TimeUnit.MILLISECONDS);

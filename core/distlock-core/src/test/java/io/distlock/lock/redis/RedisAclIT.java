@@ -10,6 +10,7 @@ import io.distlock.lock.LockKey;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.tck.lock.RecordedHints;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -28,6 +30,25 @@ import reactor.core.publisher.Mono;
 class RedisAclIT {
 
     private static final LockKey KEY = LockKey.of("stock", "a");
+
+    @Test
+    void subscriptionThatKeepsFailingIsAmongTheWarnings() {
+        RedisOptions options = RedisOptions.defaults()
+                .withUser("locks", "secret", "resetchannels ~distlock:* -@all " + RedisFailures.ACL_COMMANDS);
+        try (RedisServer redis = RedisServer.start(options)) {
+            RedisURI uri = RedisURI.create(redis.host(), redis.port());
+            uri.setCredentialsProvider(() -> Mono.just(RedisCredentials.just("locks", "secret")));
+            try (RedisClient client = RedisClient.create(uri);
+                    RedisLockStore store = RedisLockStore.create(
+                            client, uri, RedisLockStoreOptions.defaults().withCommandTimeout(TestTimeout.LIMIT))) {
+                store.listen("p1", new RecordedHints());
+
+                Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(
+                                store.warnings().toCompletableFuture().join())
+                        .anyMatch(warning -> warning.contains("No wake-up notifications")));
+            }
+        }
+    }
 
     @Test
     void namedRightsAreEnough() throws Exception {
