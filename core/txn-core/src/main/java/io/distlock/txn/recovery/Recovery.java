@@ -1,8 +1,10 @@
 package io.distlock.txn.recovery;
 
 import io.distlock.txn.BranchId;
+import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
+import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.spi.Incarnation;
@@ -40,6 +42,8 @@ public final class Recovery implements AutoCloseable {
     private final Optional<ForeignLogRecovery> foreign;
     private final FailingBranches failures = new FailingBranches();
     private final MissingDecisions missing = new MissingDecisions();
+    private final BackgroundJob job =
+            BackgroundJob.frequent(log, "Recovery keeps failing, so branches may stay in doubt and keep their locks");
     private volatile RecoveryReport report = RecoveryReport.NONE;
     private @Nullable Future<?> next;
     private boolean running;
@@ -142,7 +146,7 @@ public final class Recovery implements AutoCloseable {
                     }
                     RecoveryReport seen =
                             findings.report(setup.runtime().wallClock().instant());
-                    seen.failure().ifPresent(why -> log.debug("Recovery could not do all of its work: {}", why));
+                    seen.failure().ifPresentOrElse(why -> job.failed(Printable.of(why, 500)), job::succeeded);
                     report = seen;
                     return seen;
                 });

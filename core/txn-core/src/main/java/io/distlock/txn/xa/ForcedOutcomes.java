@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.txn.BranchId;
@@ -79,7 +80,7 @@ public final class ForcedOutcomes {
             update(connection, "DELETE FROM " + TABLE + ROW, branch);
             try (PreparedStatement insert = connection.prepareStatement(INSERT.formatted(dialect.now()))) {
                 bind(insert, branch).setString(3, outcome == Decision.COMMIT ? FORCED : CANCELLED);
-                return insert.executeUpdate();
+                return AutoCommittedWrite.execute(insert);
             }
         });
     }
@@ -171,7 +172,7 @@ public final class ForcedOutcomes {
 
     private int update(Connection connection, String sql, BranchId branch) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(sql)) {
-            return bind(update, branch).executeUpdate();
+            return AutoCommittedWrite.execute(bind(update, branch));
         }
     }
 

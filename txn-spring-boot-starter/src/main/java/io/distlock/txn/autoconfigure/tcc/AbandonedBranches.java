@@ -7,6 +7,7 @@ import io.distlock.txn.tcc.BranchTable;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +30,13 @@ final class AbandonedBranches implements HealthDetails {
     }
 
     /** Looks into all databases of participants, and warns of what was not there before. */
-    void look() {
+    void look(Consumer<Exception> onFailure) {
         Set<String> known = engines.started().stream()
                 .flatMap(engine -> engine.participants().stream())
                 .map(TransactionParticipant::name)
                 .collect(Collectors.toSet());
         Map<String, Integer> now = new TreeMap<>();
-        tables.forEach(table -> add(table, known, now));
+        tables.forEach(table -> add(table, known, now, onFailure));
         now.forEach((participant, branches) -> {
             if (!found.containsKey(participant)) {
                 log.warn(
@@ -55,7 +56,8 @@ final class AbandonedBranches implements HealthDetails {
         return present.isEmpty() ? Map.of() : Map.of("openBranchesWithoutParticipant", present);
     }
 
-    private static void add(BranchTable table, Set<String> known, Map<String, Integer> found) {
+    private static void add(
+            BranchTable table, Set<String> known, Map<String, Integer> found, Consumer<Exception> onFailure) {
         try {
             table.openBranches().forEach((participant, branches) -> {
                 if (!known.contains(participant)) {
@@ -63,7 +65,7 @@ final class AbandonedBranches implements HealthDetails {
                 }
             });
         } catch (Exception e) {
-            log.debug("Open branches could not be counted", e);
+            onFailure.accept(e);
         }
     }
 }

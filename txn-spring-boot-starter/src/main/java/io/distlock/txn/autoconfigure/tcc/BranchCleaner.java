@@ -1,16 +1,23 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.txn.Printable;
+import io.distlock.txn.autoconfigure.HealthDetails;
+import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.tcc.BranchTable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /** Forgets branches that ended long ago and looks for abandoned ones, in all databases of participants, now and then. Thread-safe: guarded by itself. */
-final class BranchCleaner implements SmartLifecycle {
+final class BranchCleaner implements SmartLifecycle, HealthDetails {
 
     private static final Logger log = LoggerFactory.getLogger(BranchCleaner.class);
     private static final int LIMIT = 1000;
@@ -19,6 +26,8 @@ final class BranchCleaner implements SmartLifecycle {
     private final AbandonedBranches abandoned;
     private final Duration retention;
     private final Duration interval;
+    private final BackgroundJob job =
+            BackgroundJob.rare(log, "Table distlock_txn_branch grows because its cleanup fails");
     private @Nullable ScheduledThreadPoolExecutor thread;
 
     BranchCleaner(BranchTables tables, AbandonedBranches abandoned, Duration retention, Duration interval) {
@@ -56,23 +65,37 @@ final class BranchCleaner implements SmartLifecycle {
         return thread != null;
     }
 
+    @Override
+    public Map<String, Object> details() {
+        return job.warning()
+                .map(warning -> Map.<String, Object>of("cleanupFailure", warning))
+                .orElseGet(Map::of);
+    }
+
+    /** A database that fails does not keep the others from being cleaned up. */
     private void clean() {
+        List<Exception> failures = new ArrayList<>();
         try {
-            abandoned.look();
-            tables.forEach(table -> purge(table, retention, LIMIT));
+            abandoned.look(failures::add);
+            tables.forEach(table -> purge(table, retention, LIMIT, failures::add));
         } catch (RuntimeException e) {
-            log.warn("Not all databases of participants could be cleaned up: {}", e.getMessage(), e);
+            failures.add(e);
+        }
+        if (failures.isEmpty()) {
+            job.succeeded();
+        } else if (!Thread.currentThread().isInterrupted()) {
+            job.failed(Printable.of(failures.get(0)));
         }
     }
 
     /** Continues until the backlog is gone or the cleaner stops: a fixed number of batches would cap the sustainable transaction rate. */
-    static void purge(BranchTable table, Duration retention, int batchSize) {
+    static void purge(BranchTable table, Duration retention, int batchSize, Consumer<Exception> onFailure) {
         try {
             while (!Thread.currentThread().isInterrupted() && table.purge(retention, batchSize) == batchSize) {
                 log.debug("Deleted {} expired branches", batchSize);
             }
         } catch (Exception e) {
-            log.warn("Expired branches could not be deleted: {}", e.getMessage(), e);
+            onFailure.accept(e);
         }
     }
 }

@@ -4,9 +4,12 @@ import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
+import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.Decision;
@@ -18,10 +21,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +38,7 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * Compares the commits that operators have forced on XA branches with the initiator's log, once that responds again. An initiator that
  * crashed before its decision sends no command, so nothing else would notice the contradiction. Thread-safe.
  */
-final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoCloseable {
+final class ForcedCommitVerifier implements TransactionEngineCustomizer, HealthDetails, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ForcedCommitVerifier.class);
 
@@ -42,6 +47,9 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoClo
     private final Duration patience;
     private final InstantSource clock;
     private final ScheduledThreadPoolExecutor thread;
+
+    /** By the name of the participant. */
+    private final Map<String, BackgroundJob> jobs = new ConcurrentSkipListMap<>();
 
     /** When the log first responded without a decision. Confined to the thread. */
     private final Map<BranchId, Instant> undecidedSince = new HashMap<>();
@@ -70,11 +78,22 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoClo
     }
 
     @Override
+    public Map<String, Object> details() {
+        List<String> warnings =
+                jobs.values().stream().flatMap(job -> job.warning().stream()).toList();
+        return warnings.isEmpty() ? Map.of() : Map.of("forcedCommitCheckFailures", warnings);
+    }
+
+    @Override
     public void close() {
         thread.shutdownNow();
     }
 
     private void verifyAll(XaParticipant participant, ForeignLogs logs, RunningEngine engine) {
+        BackgroundJob job = jobs.computeIfAbsent(
+                participant.name(),
+                name -> BackgroundJob.frequent(
+                        log, "Forced commits of '%s' cannot be compared with their decisions".formatted(name)));
         Set<String> unavailable = new HashSet<>();
         try {
             for (BranchId branch : participant.forcedOutcomes().unverifiedCommits()) {
@@ -90,10 +109,11 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, AutoClo
                     }
                 }
             }
+            job.succeeded();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            log.debug("Verifying the forced commits of '{}' failed and will be retried", participant.name(), e);
+            job.failed(Printable.of(e));
         }
     }
 

@@ -2,11 +2,13 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.assertj.core.api.Assertions;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,12 +116,31 @@ class TccStartTests {
                             "INSERT INTO distlock_txn_branch VALUES"
                                     + " ('0000000000000001-0000000000000002-3', '1', 'stock.take', 'TRIED', '{}', now(), now(), 0)");
 
-            context.getBean(AbandonedBranches.class).look();
+            context.getBean(AbandonedBranches.class).look(Assertions::fail);
 
             assertThat(warnings()).anySatisfy(warning -> assertThat(warning)
                     .startsWith("1 open branches wait for participant 'stock.take'"));
             assertThat(context.getBean(HealthIndicator.class).health().getDetails())
                     .containsEntry("openBranchesWithoutParticipant", Map.of("stock.take", 1));
+        });
+    }
+
+    @Test
+    void failingCleanupWarnsOnceAndShowsInHealthUntilItSucceeds() {
+        runner.withPropertyValues("distlock.txn.tcc.cleanup-interval=20ms").run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            HealthIndicator health = context.getBean(HealthIndicator.class);
+
+            jdbc.execute("ALTER TABLE distlock_txn_branch RENAME TO hidden");
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> health.health().getDetails().containsKey("cleanupFailure"));
+            jdbc.execute("ALTER TABLE hidden RENAME TO distlock_txn_branch");
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> !health.health().getDetails().containsKey("cleanupFailure"));
+
+            assertThat(warnings())
+                    .filteredOn(text -> text.contains("cleanup fails"))
+                    .hasSize(1);
         });
     }
 

@@ -240,6 +240,33 @@ final class Decisions {
      * @throws DecisionLogException if the transaction belongs to another log, of which this one can tell nothing
      */
     private Standing standing(Connection connection, TransactionId transaction) throws SQLException {
+        Standing standing = readStanding(connection, transaction);
+        if (standing.owner() == OwnerState.REMOVED && connection.getAutoCommit()) {
+            requireRemovedOnPrimary(connection, transaction);
+        }
+        return standing;
+    }
+
+    /**
+     * A missing owner means that the transaction did not commit, but a replica also lacks the owners that it has not received yet. Read/write
+     * splitting proxies send a locking read to the primary. Any other stale result is still true, or leads to a retry.
+     */
+    private void requireRemovedOnPrimary(Connection connection, TransactionId transaction) throws SQLException {
+        String sql = source.statements(connection).isOwner() + " FOR UPDATE";
+        try (PreparedStatement select = source.prepareTimed(connection, sql)) {
+            select.setString(1, transaction.incarnation());
+            try (ResultSet row = select.executeQuery()) {
+                if (row.next()) {
+                    throw new DecisionLogException(
+                            ("The decision of %s was read from a replica that is behind; connect the decision log to"
+                                            + " the primary server")
+                                    .formatted(transaction));
+                }
+            }
+        }
+    }
+
+    private Standing readStanding(Connection connection, TransactionId transaction) throws SQLException {
         String sql = source.statements(connection).standing();
         try (PreparedStatement select = source.prepareTimed(connection, sql)) {
             select.setString(1, transaction.incarnation());

@@ -1,7 +1,9 @@
 package io.distlock.txn.log.jdbc;
 
 import io.distlock.txn.DecisionLogException;
+import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.log.jdbc.Attempts.Attempt;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.Incarnation;
@@ -35,6 +37,8 @@ final class Lifetime {
     private final String idPrefix;
     private final List<DecisionLogListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean renewing = new AtomicBoolean();
+    private final BackgroundJob heartbeat = BackgroundJob.frequent(
+            LOG, "Heartbeats to the decision log fail, so other instances may abort the transactions of this one");
     private @Nullable Session session;
     private @Nullable CompletableFuture<Incarnation> opening;
     private boolean beating;
@@ -127,8 +131,10 @@ final class Lifetime {
                             true,
                             description,
                             runtime.wallClock().instant());
-                    owners.open(connection, owner, lease);
-                    return new Incarnation(log, owner.incarnation());
+                    return StatementSource.retryingConflicts(connection, own -> {
+                        owners.open(own, owner, lease);
+                        return new Incarnation(log, owner.incarnation());
+                    });
                 })
                 .whenComplete((incarnation, failure) -> {
                     if (failure == null) {
@@ -178,8 +184,9 @@ final class Lifetime {
                 .whenComplete((renewed, failure) -> {
                     renewing.set(false);
                     if (failure != null) {
-                        LOG.debug("The operation will be retried", failure);
+                        heartbeat.failed(Printable.of(failure));
                     } else if (renewed) {
+                        heartbeat.succeeded();
                         present.renewed(from);
                     } else {
                         end(id);

@@ -70,7 +70,17 @@ final class StatementSource {
 
     /** Prepares a write that runs within {@link #bounded}. Execute it with {@link #update}. */
     PreparedStatement prepareWrite(Connection connection, String sql) throws SQLException {
-        return connection.prepareStatement(statements(connection).writePrefix() + sql);
+        String prefix = statements(connection).writePrefix();
+        PreparedStatement statement = connection.prepareStatement(prefix + sql);
+        try {
+            if (!prefix.isEmpty()) {
+                statement.setQueryTimeout(0); // a default of the driver or pool could cancel the wait for a standby
+            }
+            return statement;
+        } catch (SQLException e) {
+            statement.close();
+            throw e;
+        }
     }
 
     /** As {@link #prepareWrite}, for the commit path, where a query timeout saves the round trips of {@link #bounded}. */
@@ -100,11 +110,18 @@ final class StatementSource {
 
     /** Runs a step that is a transaction of its own, and again where a deadlock has undone it. */
     <T> T repeated(Connection connection, Steps.Step<T> step) throws SQLException {
+        return retryingConflicts(
+                connection,
+                statements(connection).transactionBounds().isPresent()
+                        ? own -> inBoundedTransaction(own, step)
+                        : step);
+    }
+
+    /** Runs a step that ends its own transaction, and again after a deadlock or serialization failure. */
+    static <T> T retryingConflicts(Connection connection, Steps.Step<T> step) throws SQLException {
         for (int i = 1; ; i++) {
             try {
-                return statements(connection).transactionBounds().isPresent()
-                        ? inBoundedTransaction(connection, step)
-                        : step.run(connection);
+                return step.run(connection);
             } catch (SQLException e) {
                 if (i == TRIES_MAX || SqlFailure.of(e) != SqlFailure.CONFLICT) {
                     throw e;

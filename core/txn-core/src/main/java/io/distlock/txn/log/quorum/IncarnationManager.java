@@ -1,6 +1,8 @@
 package io.distlock.txn.log.quorum;
 
 import io.distlock.txn.DecisionLogException;
+import io.distlock.txn.Printable;
+import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.Incarnation;
 import java.time.Duration;
@@ -33,6 +35,8 @@ final class IncarnationManager {
     private final String description;
     private final Duration lease;
     private final List<DecisionLogListener> listeners = new CopyOnWriteArrayList<>();
+    private final BackgroundJob heartbeat = BackgroundJob.frequent(
+            log, "Heartbeats to the decision log fail, so other instances may abort the transactions of this one");
     private final AtomicBoolean beating = new AtomicBoolean();
     private final Present present;
     private Optional<CompletableFuture<Incarnation>> opening = Optional.empty();
@@ -201,8 +205,10 @@ final class IncarnationManager {
         registers.run(id, RegisterUpdates.beat()).whenComplete((alive, failure) -> {
             beating.set(false);
             if (failure != null) {
-                log.debug("Incarnation {} could not send a heartbeat and will retry", id, failure);
-            } else if (!alive) {
+                heartbeat.failed(Printable.of(failure));
+            } else if (alive) {
+                heartbeat.succeeded();
+            } else {
                 end(id);
             }
         });

@@ -1,0 +1,104 @@
+package io.distlock.txn.log.jdbc;
+
+import static io.distlock.txn.log.jdbc.Records.await;
+import static io.distlock.txn.log.jdbc.Records.awaitUnknown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.PostgresServer;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.jdbc.SqlScript;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.spi.Decision;
+import io.distlock.txn.spi.Incarnation;
+import io.distlock.txn.xa.XaOptions;
+import io.distlock.txn.xa.XaParticipant;
+import io.distlock.txn.xa.XaSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** A primary whose synchronous standby is absent, and may have been promoted, must not confirm a decision. */
+class SynchronousStandbyIT {
+
+    private static PostgresServer server;
+
+    @BeforeAll
+    static void startDatabase() {
+        server = PostgresServer.start(Map.of("synchronous_standby_names", "absent"));
+        DecisionLogSchema.create(withoutStandby(), JdbcDecisionLogOptions.DEFAULT_PREFIX);
+    }
+
+    @AfterAll
+    static void stopDatabase() {
+        server.close();
+    }
+
+    @Test
+    void defaultQueryTimeoutOfTheDriverDoesNotConfirmADecision() {
+        PGSimpleDataSource dataSource = withoutStandby();
+        JdbcDecisionLogOptions options =
+                InitiatorTests.PATIENT.withTimeouts(Duration.ofSeconds(3), Duration.ofMillis(300));
+        try (JdbcDecisionLog log = JdbcDecisionLog.create(dataSource, "test", options)) {
+            Incarnation incarnation = Awaitility.await()
+                    .atMost(TestTimeout.LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> await(log.incarnation()), opened -> true);
+            dataSource.setOptions("-c synchronous_commit=on");
+            dataSource.setQueryTimeout(1);
+
+            awaitUnknown(log.commit(Records.commit(Records.transaction(incarnation, 1))), "");
+
+            dataSource.setOptions("-c synchronous_commit=local"); // closing the log writes
+        }
+    }
+
+    @Test
+    void cancelledWriteOfAForcedOutcomeFails() throws Exception {
+        try (Connection admin = withoutStandby().getConnection();
+                XaParticipant participant = new XaParticipant(
+                        "stock",
+                        XaSource.of(DatabaseUrl.xaDataSource(server.jdbcUrl())),
+                        XaOptions.defaults(),
+                        System::nanoTime)) {
+            SqlScript.of(SqlScript.read(XaParticipant.class, "/io/distlock/txn/branch-postgresql.sql"))
+                    .run(admin);
+            Incarnation incarnation;
+            try (JdbcDecisionLog log = JdbcDecisionLog.create(withoutStandby(), "test", InitiatorTests.PATIENT)) {
+                incarnation = await(log.incarnation());
+            }
+            FutureTask<Boolean> recording = new FutureTask<>(() -> {
+                BranchId branch = new BranchId(Records.transaction(incarnation, 1), "1", "stock");
+                participant.forcedOutcomes().record(branch, Decision.COMMIT, false);
+                return true;
+            });
+            new Thread(recording, "operator").start();
+
+            Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> {
+                cancelWaitsForStandby(admin);
+                return recording.isDone();
+            });
+
+            assertThat(recording).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("unknown");
+        }
+    }
+
+    private static void cancelWaitsForStandby(Connection admin) throws SQLException {
+        SharedDatabase.query(
+                admin, "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+    }
+
+    /** Its sessions do not wait for the standby, so their writes stand for those from before the failure. */
+    private static PGSimpleDataSource withoutStandby() {
+        PGSimpleDataSource dataSource = (PGSimpleDataSource) DatabaseUrl.dataSource(server.jdbcUrl());
+        dataSource.setOptions("-c synchronous_commit=local");
+        return dataSource;
+    }
+}
