@@ -1,9 +1,9 @@
 package io.distlock.txn;
 
-import java.util.regex.Pattern;
-import java.util.List;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Identity of a branch: the work of one participant in one transaction. Immutable.

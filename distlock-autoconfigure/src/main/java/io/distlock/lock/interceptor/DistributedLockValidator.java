@@ -59,7 +59,8 @@ public final class DistributedLockValidator
     public void setBeanFactory(BeanFactory factory) {
         if (factory instanceof ConfigurableListableBeanFactory all) {
             beans = all;
-            bypasses = new ProxyBypassCheck(new LockAnnotation(this::operationsOf, all::resolveEmbeddedValue), all, strict);
+            bypasses = new ProxyBypassCheck(
+                    new LockAnnotation(this::operationsOf, all::resolveEmbeddedValue), all, strict);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -15,7 +17,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class StageCallTests {
 

@@ -91,9 +91,9 @@ class OperationsIT {
         try (ShopCustomers customers = new ShopCustomers(shop)) {
             deploy(customers, STOCK, Release::withLedger, () -> {
                 for (Kind kind : List.of(Kind.COMMIT, Kind.ROLLBACK)) {
-                    shop.await(kind + " reaches an instance that lacks the ledger", () -> withoutTheLedger(kind)
-                            .findAny()
-                            .isPresent());
+                    shop.await(
+                            kind + " reaches an instance that lacks the ledger",
+                            () -> withoutTheLedger(kind).findAny().isPresent());
                 }
             });
             shop.await("a new instance acknowledges the commit of the other", () -> shop.traffic()
@@ -127,8 +127,8 @@ class OperationsIT {
             ofFormerRole.release();
 
             shop.await("the successor receives the commit of the held order", () -> commitsOf(former, successor)
-                    .anyMatch(commit ->
-                            commit.transaction().equals(ofFormerRole.transaction().toString())));
+                    .anyMatch(commit -> commit.transaction()
+                            .equals(ofFormerRole.transaction().toString())));
             assertThat(stopped).succeedsWithin(TestTimeout.LIMIT);
             customers.awaitOrders(ORDERS_PER_STEP);
         }
@@ -190,7 +190,8 @@ class OperationsIT {
             shop.deregister(crashing);
             crashing.disconnect();
             decided.release();
-            shop.await("the order is decided", () -> shop.databases().purchases().contains(decided.id()));
+            shop.await(
+                    "the order is decided", () -> shop.databases().purchases().contains(decided.id()));
             crashing.crash();
 
             for (String service : List.of(STOCK, ACCOUNT)) {
@@ -224,7 +225,8 @@ class OperationsIT {
                 .forEach(i -> requests.add(shop.placeInBackground(new Order(SPARE_ROW, i % ShopCustomers.COUNT, 1))));
         for (ShopInstance instance : List.of(stock, shop.instanceOf(ORDER), second)) {
             shop.await(
-                    instance + " has no free request thread", () -> shop.traffic().busyThreads(instance) == TOMCAT_THREADS);
+                    instance + " has no free request thread",
+                    () -> shop.traffic().busyThreads(instance) == TOMCAT_THREADS);
         }
 
         first.release();

@@ -179,8 +179,8 @@ final class Shop implements DiscoveryClient, AutoCloseable {
                 instancesOf(service).stream().map(ShopInstance::address).toList();
         return (addresses.isEmpty() ? List.of(closedAddress()) : addresses)
                 .stream()
-                        .<ServiceInstance>map(
-                                uri -> new DefaultServiceInstance(uri.toString(), service, uri.getHost(), uri.getPort(), false))
+                        .<ServiceInstance>map(uri -> new DefaultServiceInstance(
+                                uri.toString(), service, uri.getHost(), uri.getPort(), false))
                         .toList();
     }
 
@@ -286,7 +286,9 @@ final class Shop implements DiscoveryClient, AutoCloseable {
         held.values().forEach(HeldOrder::release);
         threads.shutdownNow();
         for (String service : getServices()) {
-            started.stream().filter(instance -> instance.service().equals(service)).forEach(ShopInstance::stop);
+            started.stream()
+                    .filter(instance -> instance.service().equals(service))
+                    .forEach(ShopInstance::stop);
         }
     }
 

@@ -45,7 +45,8 @@ final class ShopDatabases {
     private ShopDatabases(Cluster cluster, String environment) {
         this.cluster = cluster;
         this.environment = environment;
-        TABLES.forEach(table -> execute(table.database(), "CREATE TABLE %s (%s)".formatted(table.name(), table.columns())));
+        TABLES.forEach(
+                table -> execute(table.database(), "CREATE TABLE %s (%s)".formatted(table.name(), table.columns())));
     }
 
     static ShopDatabases create(Cluster cluster, String environment) {
@@ -128,7 +129,9 @@ final class ShopDatabases {
         assertSame("shipments", shipments(), purchases);
         assertSame("payments", ids(ACCOUNT, "payment"), purchases);
         assertSame("ledger entries", ids(LEDGER, "entry"), ids(STOCK, "shipment WHERE in_ledger"));
-        assertThat(number(STOCK, "SELECT SUM(taken) FROM item")).as("items taken").isEqualTo(purchases.size());
+        assertThat(number(STOCK, "SELECT SUM(taken) FROM item"))
+                .as("items taken")
+                .isEqualTo(purchases.size());
         assertThat(ROWS * OPENING_BALANCE - number(ACCOUNT, "SELECT SUM(balance) FROM account"))
                 .as("amount debited")
                 .isEqualTo(number(ORDER, "SELECT COALESCE(SUM(price), 0) FROM purchase"));
@@ -157,7 +160,10 @@ final class ShopDatabases {
     }
 
     private Set<String> ids(String database, String from) {
-        return Set.copyOf(jdbc(database).sql("SELECT id FROM " + from).query((row, n) -> row.getString(1)).list());
+        return Set.copyOf(jdbc(database)
+                .sql("SELECT id FROM " + from)
+                .query((row, n) -> row.getString(1))
+                .list());
     }
 
     private int number(String database, String query) {

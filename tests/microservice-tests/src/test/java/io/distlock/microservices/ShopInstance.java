@@ -87,7 +87,8 @@ final class ShopInstance {
         this.service = service;
         this.release = release;
         this.databaseLink = databaseLink;
-        this.context = new SpringApplicationBuilder(ShopServices.sourcesOf(service).toArray(Class<?>[]::new))
+        this.context = new SpringApplicationBuilder(
+                        ShopServices.sourcesOf(service).toArray(Class<?>[]::new))
                 .initializers(starting -> registerBeans(starting.getBeanFactory()))
                 .properties(properties())
                 .registerShutdownHook(false)
@@ -200,7 +201,9 @@ final class ShopInstance {
         properties.put("distlock.strict", true);
 
         NEVER_EXPIRING.forEach(name -> properties.put(name, TestTimeout.NEVER.toString()));
-        properties.put("distlock.txn.recovery.patience", TestTimeout.NEVER.multipliedBy(2).toString());
+        properties.put(
+                "distlock.txn.recovery.patience",
+                TestTimeout.NEVER.multipliedBy(2).toString());
         properties.put("spring.datasource.hikari.connection-timeout", TestTimeout.NEVER.toMillis());
         properties.put("spring.http.clients.connect-timeout", TestTimeout.LIMIT.toString());
         properties.put("distlock.txn.log.jdbc.step-timeout", TestTimeout.LIMIT.toString());

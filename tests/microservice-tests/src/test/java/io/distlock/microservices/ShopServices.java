@@ -74,7 +74,8 @@ class ShopServices {
             this.self = self;
             this.services = builder.requestInterceptor((request, body, execution) -> {
                         ShopInstance called = shop.acquire(request.getURI().getHost());
-                        URI uri = self.route(called.address()).resolve(request.getURI().getPath());
+                        URI uri = self.route(called.address())
+                                .resolve(request.getURI().getPath());
                         try {
                             return execution.execute(
                                     new HttpRequestWrapper(request) {
@@ -132,12 +133,14 @@ class ShopServices {
         @Transactional
         @PostMapping("/shipments/{id}/{item}")
         public void ship(@PathVariable String id, @PathVariable int item) {
-            jdbc.sql("UPDATE item SET taken = taken + 1 WHERE id = ?").param(item).update();
+            jdbc.sql("UPDATE item SET taken = taken + 1 WHERE id = ?")
+                    .param(item)
+                    .update();
             jdbc.sql("INSERT INTO shipment VALUES (?, ?)")
                     .params(id, ledger.isPresent())
                     .update();
-            ledger.ifPresent(
-                    entries -> entries.sql("INSERT INTO entry VALUES (?)").param(id).update());
+            ledger.ifPresent(entries ->
+                    entries.sql("INSERT INTO entry VALUES (?)").param(id).update());
         }
 
         /** Is called without a distributed transaction. */

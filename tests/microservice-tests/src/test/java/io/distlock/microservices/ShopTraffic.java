@@ -64,8 +64,8 @@ final class ShopTraffic {
                 return;
             }
             String command = request.getHeader(RemoteHeaders.COMMAND);
-            String signed =
-                    Objects.requireNonNullElse(command != null ? command : request.getHeader(RemoteHeaders.CONTEXT), "");
+            String signed = Objects.requireNonNullElse(
+                    command != null ? command : request.getHeader(RemoteHeaders.CONTEXT), "");
             String path = request.getRequestURI();
             String transaction = find(TRANSACTION, command != null ? path : signed);
             int threads = command == null ? 1 : 0;
@@ -114,10 +114,9 @@ final class ShopTraffic {
     }
 
     private Stream<Exchange> exchanges(Kind kind, String service) {
-        return requests()
-                .filter(request -> request.kind() == kind)
-                .flatMap(request -> Stream.ofNullable(workers.get(new Step(request.transaction(), service)))
-                        .map(worker -> new Exchange(worker, request)));
+        return requests().filter(request -> request.kind() == kind).flatMap(request -> Stream.ofNullable(
+                        workers.get(new Step(request.transaction(), service)))
+                .map(worker -> new Exchange(worker, request)));
     }
 
     private AtomicInteger busy(ShopInstance instance) {

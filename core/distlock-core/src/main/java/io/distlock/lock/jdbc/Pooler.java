@@ -34,9 +34,10 @@ final class Pooler {
             }
             log.info("PostgreSQL is behind a pooler such as PgBouncer, so waiting calls poll instead of using LISTEN");
             if (connection.unwrap(PGConnection.class).getPrepareThreshold() != 0) {
-                log.warn("PostgreSQL is behind a pooler, and the driver prepares statements on the server. In transaction mode,"
-                        + " add prepareThreshold=0 to the JDBC URL, unless the pooler supports prepared statements"
-                        + " (PgBouncer 1.21 or later with max_prepared_statements)");
+                log.warn(
+                        "PostgreSQL is behind a pooler, and the driver prepares statements on the server. In transaction mode,"
+                                + " add prepareThreshold=0 to the JDBC URL, unless the pooler supports prepared statements"
+                                + " (PgBouncer 1.21 or later with max_prepared_statements)");
             }
         } catch (SQLException e) {
             log.debug("Cannot determine whether PostgreSQL is behind a pooler", e);

@@ -1,14 +1,14 @@
 package io.distlock.lock.redis;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.distlock.lock.redis.RedisCalls.CallName;
 import io.distlock.lock.spi.LockStoreListener;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,8 +75,10 @@ final class HintSubscription implements Subscription.Subscriber {
                 .formatted(
                         isAway
                                 ? "Redis cannot be used, so no lock can be acquired for now"
-                                : "No wake-up notifications on channel " + channel + " for now, so waiting for locks is slower",
-                        RedisFailures.describe(new CallName("subscription", channel), failure).getMessage());
+                                : "No wake-up notifications on channel " + channel
+                                        + " for now, so waiting for locks is slower",
+                        RedisFailures.describe(new CallName("subscription", channel), failure)
+                                .getMessage());
         warning = isAway ? null : problem; // health reports an unreachable server by itself
         if (isFirst) {
             log.warn(problem);

@@ -141,17 +141,16 @@ final class RedisCalls {
             RedisFuture<Object> known =
                     node.commands().evalsha(script.script().sha(), script.type(), script.keys(), script.args());
             behind.run();
-            return track(node, known)
-                    .exceptionallyCompose(failure -> {
-                        if (!(RedisFailures.causeOf(failure) instanceof RedisNoScriptException)) {
-                            return CompletableFuture.failedFuture(failure);
-                        }
-                        requireTime();
-                        RedisFuture<Object> whole = node.commands()
-                                .eval(script.script().text(), script.type(), script.keys(), script.args());
-                        behind.run();
-                        return track(node, whole);
-                    });
+            return track(node, known).exceptionallyCompose(failure -> {
+                if (!(RedisFailures.causeOf(failure) instanceof RedisNoScriptException)) {
+                    return CompletableFuture.failedFuture(failure);
+                }
+                requireTime();
+                RedisFuture<Object> whole =
+                        node.commands().eval(script.script().text(), script.type(), script.keys(), script.args());
+                behind.run();
+                return track(node, whole);
+            });
         }
 
         /**

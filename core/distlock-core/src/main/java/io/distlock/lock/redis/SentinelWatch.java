@@ -88,7 +88,8 @@ final class SentinelWatch {
         var unused = connection.opening().thenAccept(open -> {
             SocketAddress server = connection.opening().getRemoteAddress();
             if (!master.equals(server) && watched.remove(connection) && !LazyConnection.isClosed(open)) {
-                log.info("Redis master {} moved from {} to {}; reconnecting", uri.getSentinelMasterId(), server, master);
+                log.info(
+                        "Redis master {} moved from {} to {}; reconnecting", uri.getSentinelMasterId(), server, master);
                 connection.whenObsolete().accept(open);
             }
         });

@@ -152,8 +152,8 @@ final class PermitSearch {
             if (result.isDone()) {
                 return;
             }
-            boolean allUnknown =
-                    failures.stream().allMatch(thrown -> !(causeOf(Waits.join(thrown)) instanceof LockNotAcquiredException));
+            boolean allUnknown = failures.stream()
+                    .allMatch(thrown -> !(causeOf(Waits.join(thrown)) instanceof LockNotAcquiredException));
             if (allUnknown || refused) {
                 giveUp(causeOf(Waits.join(failures.get(0))));
             } else {

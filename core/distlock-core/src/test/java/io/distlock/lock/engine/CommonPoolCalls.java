@@ -1,6 +1,5 @@
 package io.distlock.lock.engine;
 
-import java.util.concurrent.CountDownLatch;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
@@ -17,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -115,9 +115,12 @@ final class CommonPoolCalls {
     /** A store whose responses arrive after its caller has begun to wait. */
     private static <T> T slow(Class<T> type, T store) {
         Executor later = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
-            Object result = method.invoke(store, values);
-            return result instanceof CompletionStage<?> stage ? stage.thenApplyAsync(value -> value, later) : result;
-        }));
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
+                    Object result = method.invoke(store, values);
+                    return result instanceof CompletionStage<?> stage
+                            ? stage.thenApplyAsync(value -> value, later)
+                            : result;
+                }));
     }
 }

@@ -101,7 +101,8 @@ class PostgresHintsIT extends LockStoreFixture {
         RecordedSql sql = new RecordedSql();
         sql.rewrite(text -> text.replace("pg_backend_pid()", "0"));
         take(owner("p1"));
-        try (LockStore pooled = JdbcLockStore.create(sql.record(database.dataSource()), JdbcLockStoreContract.OPTIONS)) {
+        try (LockStore pooled =
+                JdbcLockStore.create(sql.record(database.dataSource()), JdbcLockStoreContract.OPTIONS)) {
             pooled.listen("p2", new RecordedHints());
             busy(answer(pooled.acquire(new AcquireCommand(key, owner("p2"), LEASE, 1, true, "test"))));
 

@@ -193,9 +193,8 @@ class RedisBatchingIT {
             redis.command("CLIENT", "UNPAUSE");
         }
 
-        await().atMost(TestTimeout.LIMIT)
-                .ignoreExceptions()
-                .until(() -> answer(store.inspect(key(0))).isEmpty());
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().until(() -> answer(store.inspect(key(0)))
+                .isEmpty());
     }
 
     @Test
@@ -278,9 +277,9 @@ class RedisBatchingIT {
         CompletionStage<List<CompletionStage<?>>> made;
         server.pause();
         try {
-            made = store.inspect(key(0)).thenApply(ignored -> IntStream.range(0, count)
-                    .mapToObj(call)
-                    .toList());
+            made = store.inspect(key(0))
+                    .thenApply(
+                            ignored -> IntStream.range(0, count).mapToObj(call).toList());
         } finally {
             server.resume();
         }

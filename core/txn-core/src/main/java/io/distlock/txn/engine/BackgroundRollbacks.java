@@ -50,8 +50,8 @@ final class BackgroundRollbacks {
         Request request = new Request(branch, nanoTime.getAsLong(), new CompletableFuture<>());
         synchronized (this) {
             if (queue.size() == QUEUED_MAX) {
-                return CompletableFuture.failedFuture(new RejectedExecutionException(
-                        "%d rollbacks are already waiting for participant '%s'"
+                return CompletableFuture.failedFuture(
+                        new RejectedExecutionException("%d rollbacks are already waiting for participant '%s'"
                                 .formatted(QUEUED_MAX, branch.participant())));
             }
             if (running == RUNNING_MAX) {
@@ -67,8 +67,9 @@ final class BackgroundRollbacks {
     private void run(Request request) {
         CompletionStage<Void> call = nanoTime.getAsLong() - request.sinceNanos() < waitMax.toNanos()
                 ? rollback.apply(request.branch())
-                : CompletableFuture.failedFuture(new TimeoutException(
-                        "The rollback of %s waited more than %s for earlier ones".formatted(request.branch(), waitMax)));
+                : CompletableFuture.failedFuture(
+                        new TimeoutException("The rollback of %s waited more than %s for earlier ones"
+                                .formatted(request.branch(), waitMax)));
         var unused = call.whenComplete((done, failure) -> {
                     if (failure == null) {
                         request.result().complete(null);

@@ -80,7 +80,7 @@ final class SlowStoreLimit {
     }
 
     private TimeoutException tooSlow() {
-        return new TimeoutException(
-                "The store of participant '%s' is slow, and a command is already waiting for it".formatted(participant));
+        return new TimeoutException("The store of participant '%s' is slow, and a command is already waiting for it"
+                .formatted(participant));
     }
 }

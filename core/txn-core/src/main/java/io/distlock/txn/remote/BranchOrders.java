@@ -81,7 +81,8 @@ final class BranchOrders {
     }
 
     /** An XA database looks for forced outcomes only if it finds no prepared branch, so another delivery can hide them. */
-    private CompletionStage<Visit<HeuristicOutcome>> commitHidden(BranchCommand command, Visit<HeuristicOutcome> first) {
+    private CompletionStage<Visit<HeuristicOutcome>> commitHidden(
+            BranchCommand command, Visit<HeuristicOutcome> first) {
         return below(command, command.branch(), branches -> {
                     List<BranchId> hidden = new ArrayList<>(directlyBelow(command, branches));
                     hidden.removeAll(first.found().branches());

@@ -1,24 +1,24 @@
 package io.distlock.txn.xa;
 
-import io.distlock.txn.Printable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Set;
-import java.time.Duration;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.Printable;
 import io.distlock.txn.spi.BranchStatus;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Evidence of how an XA branch ended, which the database itself forgets: a CONFIRMED row in {@code distlock_txn_branch} that is written
@@ -202,7 +202,10 @@ public final class OutcomeMarkers {
                 try {
                     inSession(session -> deleteAbandoned(session, table));
                 } catch (SQLException e) {
-                    log.warn("Old outcome markers remain in {} until after the next restart: {}", table, Printable.of(e));
+                    log.warn(
+                            "Old outcome markers remain in {} until after the next restart: {}",
+                            table,
+                            Printable.of(e));
                 }
             }
         }

@@ -1,8 +1,5 @@
 package io.distlock.txn.remote;
 
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,8 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -95,7 +95,10 @@ class SlowStoreCommandTests {
                 .toList();
 
         await().atMost(TestTimeout.LIMIT)
-                .until(() -> responses.stream().filter(Predicate.not(CompletableFuture::isDone)).count() < SENDER_THREADS);
+                .until(() -> responses.stream()
+                                .filter(Predicate.not(CompletableFuture::isDone))
+                                .count()
+                        < SENDER_THREADS);
     }
 
     private CompletableFuture<BranchOutcome> send(Kind kind, int number) {

@@ -1,7 +1,5 @@
 package io.distlock.txn.remote;
 
-import org.awaitility.Awaitility;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
@@ -41,6 +39,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -171,7 +171,9 @@ class UnansweredCallTests {
     void queueOfRollbacksHasACapacity() {
         List<CompletableFuture<Void>> rollbacks = requestRollbacks(calls, 1005);
 
-        assertThat(rollbacks).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
+        assertThat(rollbacks)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSize(1);
     }
 
     @Test
@@ -181,9 +183,8 @@ class UnansweredCallTests {
         // Four at a time, these would outlast the test.
         List<CompletableFuture<Void>> rollbacks = requestRollbacks(impatient, 1000);
 
-        Awaitility.await()
-                .atMost(TestTimeout.LIMIT)
-                .until(() -> rollbacks.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+        Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> rollbacks.stream()
+                .allMatch(CompletableFuture::isCompletedExceptionally));
     }
 
     @Test

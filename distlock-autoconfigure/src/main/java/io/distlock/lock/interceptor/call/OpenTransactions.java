@@ -135,9 +135,10 @@ public final class OpenTransactions {
             ownIsLeft |= own && mayCommit;
         }
         if (ownIsLeft) {
-            logger.warn(("Lock '%s' is released although a transaction that began under it is still open %d s after the call was"
-                            + " cancelled. A later commit is not protected. Set a shorter transaction timeout.")
-                    .formatted(lock.handle().key(), OWN_MAX.toSeconds()));
+            logger.warn(
+                    ("Lock '%s' is released although a transaction that began under it is still open %d s after the call was"
+                                    + " cancelled. A later commit is not protected. Set a shorter transaction timeout.")
+                            .formatted(lock.handle().key(), OWN_MAX.toSeconds()));
         }
         return false;
     }

@@ -24,8 +24,9 @@ import org.springframework.expression.spel.ast.VariableReference;
  */
 record ExpressionRules(Method method, String attribute, String text, MethodParameters parameters) {
 
-    private static final String CONTEXT_VALUES = "To use a value from a bean or a context holder, such as the tenant, pass it as an"
-            + " argument, or acquire LockRequest.of(name, tenant, id) with LockManager. ";
+    private static final String CONTEXT_VALUES =
+            "To use a value from a bean or a context holder, such as the tenant, pass it as an"
+                    + " argument, or acquire LockRequest.of(name, tenant, id) with LockManager. ";
 
     void check(SpelNode root) {
         checkTree(root, false, false);

@@ -32,8 +32,8 @@ public record ReactiveCall(LockedCall call, @Nullable ThreadBoundTransactions th
 
     /** The call reenters the locks of the subscriber's context, or else those of the subscribing thread. */
     Flux<Object> locked(Supplier<LockedWork> work, Supplier<LockContext> locksOfThread) {
-        return Flux.from(subscriber -> Flux.deferContextual(context -> transaction(subscriber)
-                        .flatMapMany(transaction -> {
+        return Flux.from(subscriber -> Flux.deferContextual(
+                        context -> transaction(subscriber).flatMapMany(transaction -> {
                             LockContext caller = context.<LockContext>getOrEmpty(LockContext.class)
                                     .orElseGet(locksOfThread);
                             return new LockedSubscription(call, transaction, caller, work.get()).run();

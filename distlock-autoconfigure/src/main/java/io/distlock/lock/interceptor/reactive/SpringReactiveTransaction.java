@@ -23,7 +23,8 @@ record SpringReactiveTransaction(TransactionSynchronizationManager manager, Tran
 
     private static EnclosingTransaction of(TransactionContext context) {
         synchronized (context) { // concurrent calls share its resources, which are not thread-safe
-            Object locks = context.getResources().computeIfAbsent(TransactionLocks.class, key -> new TransactionLocks());
+            Object locks =
+                    context.getResources().computeIfAbsent(TransactionLocks.class, key -> new TransactionLocks());
             return new SpringReactiveTransaction(
                     new TransactionSynchronizationManager(context), (TransactionLocks) locks);
         }

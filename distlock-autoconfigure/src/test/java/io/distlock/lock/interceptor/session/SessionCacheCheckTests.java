@@ -257,8 +257,7 @@ class SessionCacheCheckTests {
         assertThat(logInTransaction(locked -> {
                     items.pieces("pen");
                     jdbc.update("update item set pieces = 3");
-                    locked.stock(
-                            "pen", () -> assertThat(items.pieces("pen")).isEqualTo(10));
+                    locked.stock("pen", () -> assertThat(items.pieces("pen")).isEqualTo(10));
                     assertThat(items.pieces("pen")).isEqualTo(10);
                 }))
                 .isEmpty();

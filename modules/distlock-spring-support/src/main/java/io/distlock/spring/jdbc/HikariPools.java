@@ -34,8 +34,7 @@ final class HikariPools {
         return unwrap(dataSource).map(original -> {
             HikariDataSource pool = new CredentialsFollowingPool(original);
             original.copyStateTo(pool);
-            connections(original, timeout)
-                    .ifPresent(source -> pool.setDataSource(logins(source, timeout)));
+            connections(original, timeout).ifPresent(source -> pool.setDataSource(logins(source, timeout)));
             return reserve(
                     pool, original.getPoolName() == null ? name : original.getPoolName() + "-" + name, size, timeout);
         });

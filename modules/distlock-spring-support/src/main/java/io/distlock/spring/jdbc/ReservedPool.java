@@ -70,8 +70,8 @@ public final class ReservedPool implements AutoCloseable {
     }
 
     private static <T> T isolated(Supplier<T> lookup) {
-        return Waits.join(CompletableFuture.supplyAsync(lookup, task -> DefaultRouteDataSource.isolatedThread(task)
-                        .start()));
+        return Waits.join(CompletableFuture.supplyAsync(
+                lookup, task -> DefaultRouteDataSource.isolatedThread(task).start()));
     }
 
     private static boolean isPresent(String className) {

@@ -20,7 +20,8 @@ import org.springframework.util.ReflectionUtils;
 final class Callbacks {
 
     private static final String AT_STARTUP = "Call it through the bean from an ApplicationRunner instead.";
-    private static final String AT_SHUTDOWN = "Call it through the bean from a listener for ContextClosedEvent instead.";
+    private static final String AT_SHUTDOWN =
+            "Call it through the bean from a listener for ContextClosedEvent instead.";
 
     private static final List<String> INJECTION = List.of(
             "org.springframework.beans.factory.annotation.Autowired",

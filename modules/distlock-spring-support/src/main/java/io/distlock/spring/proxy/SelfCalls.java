@@ -156,7 +156,8 @@ final class SelfCalls {
             for (Call call : calls) {
                 int slot = call.origins().indexOf(self);
                 Optional<Executable> callee = slot < 0 ? Optional.empty() : resolve(call);
-                if (callee.isPresent() && (slot == 0 || Modifier.isStatic(callee.get().getModifiers()))) {
+                if (callee.isPresent()
+                        && (slot == 0 || Modifier.isStatic(callee.get().getModifiers()))) {
                     enter(new Step(callee.get(), slot, deferred || call.deferred()));
                 } else if (slot == 1 && call.name().equals("<init>")) {
                     load(call.owner()).ifPresent(this::enterIfAnonymous);

@@ -98,7 +98,7 @@ final class SelfInvocationCheck {
                 && annotation.isCandidate(owner)
                 && Stream.of(owner.getMethods(), owner.getDeclaredMethods())
                         .flatMap(Stream::of)
-                        .anyMatch(other ->
-                                other.getName().equals(call.name()) && !annotation.isLost(type, target.method(), other));
+                        .anyMatch(other -> other.getName().equals(call.name())
+                                && !annotation.isLost(type, target.method(), other));
     }
 }

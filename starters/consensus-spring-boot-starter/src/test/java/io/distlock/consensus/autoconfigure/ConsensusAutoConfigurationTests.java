@@ -166,7 +166,9 @@ class ConsensusAutoConfigurationTests {
                 .run(context -> {
                     Register register = context.getBean(Register.class);
                     var result = executor.submitCompletable(() -> {
-                        Awaitility.await().atMost(TestTimeout.LIMIT).until(executor.getThreadPoolExecutor()::isShutdown);
+                        Awaitility.await()
+                                .atMost(TestTimeout.LIMIT)
+                                .until(executor.getThreadPoolExecutor()::isShutdown);
                         return await(register.decide(KEY, "COMMIT"));
                     });
 

@@ -54,11 +54,7 @@ record CallRunner(
             log.warn("Branch of {} rolls back: {}", transaction.id(), OutsideText.of(e));
         }
         callbacks.leave(watcher);
-        return new IncomingBranches.Done(
-                transaction
-                        .answer()
-                        .orElseGet(() -> Waits.join(branch.finish())),
-                failure);
+        return new IncomingBranches.Done(transaction.answer().orElseGet(() -> Waits.join(branch.finish())), failure);
     }
 
     private static void beforeVote(BranchTransaction transaction) {

@@ -22,7 +22,8 @@ public final class EarlyTransactionBeanCheck extends EarlyBeanCheck {
             if (annotation.isLost(type, method, null)) {
                 findings.report(
                         method,
-                        "has no effect, because bean '%s' was created before its proxy could be made".formatted(beanName),
+                        "has no effect, because bean '%s' was created before its proxy could be made"
+                                .formatted(beanName),
                         REMEDY);
             }
         }

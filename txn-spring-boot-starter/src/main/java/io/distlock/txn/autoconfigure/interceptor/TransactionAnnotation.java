@@ -37,7 +37,8 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         if (caller == null) {
             return needed == Propagation.REQUIRED || needed == Propagation.REQUIRES_NEW;
         }
-        Class<?> callerType = caller.getDeclaringClass().isAssignableFrom(beanType) ? beanType : caller.getDeclaringClass();
+        Class<?> callerType =
+                caller.getDeclaringClass().isAssignableFrom(beanType) ? beanType : caller.getDeclaringClass();
         Propagation present = propagationOf(caller, callerType).orElse(Propagation.SUPPORTS);
         boolean inTransaction = IN_TRANSACTION.contains(present) || TccAnnotations.isTry(callerType, caller);
         return switch (needed) {

@@ -1,5 +1,9 @@
 package io.distlock.txn.autoconfigure.outcome;
 
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
+import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
+
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
@@ -19,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
-import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
 
 /**
  * Completes the synchronizations of one incoming call with the outcome of its branch.
@@ -144,8 +145,7 @@ public final class CallCompletion implements EarlierCalls {
                             .formatted(call.branch()));
         }
         for (BranchId branch : rememberingBranches()) {
-            BranchStatus status =
-                    Waits.join(participants.status(branch));
+            BranchStatus status = Waits.join(participants.status(branch));
             if (status == BranchStatus.PREPARED) {
                 throw new IllegalStateException("Branch %s is still prepared".formatted(branch));
             }

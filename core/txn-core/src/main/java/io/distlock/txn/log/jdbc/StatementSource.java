@@ -112,9 +112,7 @@ final class StatementSource {
     <T> T repeated(Connection connection, Steps.Step<T> step) throws SQLException {
         return retryingConflicts(
                 connection,
-                statements(connection).transactionBounds().isPresent()
-                        ? own -> inBoundedTransaction(own, step)
-                        : step);
+                statements(connection).transactionBounds().isPresent() ? own -> inBoundedTransaction(own, step) : step);
     }
 
     /** Runs a step that ends its own transaction, and again after a deadlock or serialization failure. */

@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.http.discovery;
 
-import java.util.ArrayList;
 import static io.distlock.txn.autoconfigure.http.FixedDiscovery.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
