@@ -68,18 +68,15 @@ final class MySqlRowWriter implements RowWriter {
                 parameters);
     }
 
-    /**
-     * DELETE cannot skip locked rows, so a query finds the others first. Joining the two would scan a derived table, which MariaDB rejects
-     * under {@code sql_safe_updates}. Only the multiple-table syntax accepts an index hint.
-     */
+    /** LIMIT keeps the optimizer from merging the derived table, which would discard its locking clause. */
     @Override
     public void deleteExpired(Session session, List<String> ids) throws SQLException {
-        String from = " FROM distlock_lock l FORCE INDEX (PRIMARY) WHERE ";
-        List<String> unlocked =
-                session.strings("SELECT lock_id" + from + LockTable.idIn(ids.size()) + " FOR UPDATE SKIP LOCKED", ids);
-        if (!unlocked.isEmpty()) {
-            session.update(
-                    "DELETE l" + from + LockTable.idIn(unlocked.size()) + " AND keep_until_micros <= " + now, unlocked);
-        }
+        session.update(
+                "DELETE l FROM (SELECT lock_id FROM distlock_lock FORCE INDEX (PRIMARY) WHERE "
+                        + LockTable.idIn(ids.size())
+                        + " LIMIT " + ids.size() + " FOR UPDATE SKIP LOCKED) unlocked"
+                        + " STRAIGHT_JOIN distlock_lock l FORCE INDEX (PRIMARY) ON l.lock_id = unlocked.lock_id"
+                        + " WHERE l.keep_until_micros <= " + now,
+                ids);
     }
 }

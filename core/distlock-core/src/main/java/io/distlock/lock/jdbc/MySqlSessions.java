@@ -13,14 +13,14 @@ import java.util.WeakHashMap;
 
 /**
  * Bounds the lock waits of MySQL and MariaDB sessions and selects their isolation level; MySQL has no way to do so for one statement.
- * Confined to the thread of {@link StepRunner}.
+ * Also turns off safe update mode, in which MariaDB rejects the sweeper's DELETE. Confined to the thread of {@link StepRunner}.
  */
 final class MySqlSessions {
 
     static final String PLATFORM = "mysql";
 
     private static final String SETTINGS = "SHOW SESSION VARIABLES WHERE Variable_name IN ('innodb_lock_wait_timeout',"
-            + " 'lock_wait_timeout', 'transaction_isolation', 'tx_isolation', 'binlog_format')";
+            + " 'lock_wait_timeout', 'transaction_isolation', 'tx_isolation', 'binlog_format', 'sql_safe_updates')";
 
     /** Physical connections that their pool has already configured. */
     private final Set<Connection> preconfigured = Collections.newSetFromMap(new WeakHashMap<>());
@@ -37,7 +37,7 @@ final class MySqlSessions {
         String level = "STATEMENT".equals(found.get("binlog_format")) ? "REPEATABLE-READ" : "READ-COMMITTED";
         List<String> changes = new ArrayList<>();
         List<String> originals = new ArrayList<>();
-        Map.of("innodb_lock_wait_timeout", "1", "lock_wait_timeout", "1", isolation, level)
+        Map.of("innodb_lock_wait_timeout", "1", "lock_wait_timeout", "1", "sql_safe_updates", "OFF", isolation, level)
                 .forEach((name, wanted) -> {
                     String original = found.getOrDefault(name, wanted);
                     if (!original.equals(wanted)) {

@@ -38,7 +38,7 @@ final class LockDataSources {
 
     /** The store otherwise sets and restores these around its statements. */
     private static final String MYSQL_SESSION =
-            "SET SESSION innodb_lock_wait_timeout = 1, SESSION lock_wait_timeout = 1";
+            "SET SESSION innodb_lock_wait_timeout = 1, SESSION lock_wait_timeout = 1, SESSION sql_safe_updates = OFF";
 
     private final Duration timeout;
     private final ConfigurableListableBeanFactory beans;
