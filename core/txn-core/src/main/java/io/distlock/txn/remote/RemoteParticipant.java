@@ -135,8 +135,12 @@ public final class RemoteParticipant implements TransactionParticipant {
         return new HeuristicException(outcome, "Branch %s is %s, according to its service".formatted(branch, outcome));
     }
 
-    private static IllegalStateException notEnded(Kind kind, BranchId branch, BranchOutcome outcome) {
-        return new IllegalStateException(
-                "Branch %s has not ended after %s: its service reports that it is %s".formatted(branch, kind, outcome));
+    private IllegalStateException notEnded(Kind kind, BranchId branch, BranchOutcome outcome) {
+        String remedy = outcome == BranchOutcome.UNKNOWN
+                ? "Check that every instance of service '%s' uses the database in which the call worked, and that DatabaseRouting.all(), if defined, lists it"
+                        .formatted(target)
+                : "If this persists, check the log of service '%s'".formatted(target);
+        return new IllegalStateException("Branch %s has not ended after %s: its service reports that it is %s. %s"
+                .formatted(branch, kind, outcome, remedy));
     }
 }

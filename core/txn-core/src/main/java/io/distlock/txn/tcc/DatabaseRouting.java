@@ -26,10 +26,13 @@ import java.util.concurrent.Callable;
  */
 public interface DatabaseRouting {
 
-    /** Key of the database in which this thread works. */
+    /** Returns the key of the database in which this thread works. A try logs a warning if {@link #all} does not list the key. */
     String current();
 
-    /** Keys of all databases in which there may be branches, also of those that take no more work. Does not block. */
+    /**
+     * Returns the keys of all databases that can hold branches, including the default database if tries run there. Every instance must
+     * list a key from before its first try until its last branch has completed. Called often, and must not block.
+     */
     Collection<String> all();
 
     /** Runs the work on this thread, which is led to the database of the key meanwhile. */

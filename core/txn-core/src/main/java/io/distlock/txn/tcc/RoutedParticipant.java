@@ -28,10 +28,12 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
 
     private final TccBranchParticipant participant;
     private final DatabaseRouting routing;
+    private final ListedDatabases databases;
 
-    RoutedParticipant(TccBranchParticipant participant, DatabaseRouting routing) {
+    RoutedParticipant(TccBranchParticipant participant, ListedDatabases databases) {
         this.participant = participant;
-        this.routing = routing;
+        this.routing = databases.routing();
+        this.databases = databases;
     }
 
     @Override
@@ -87,7 +89,7 @@ final class RoutedParticipant implements TransactionParticipant, ManualSettlemen
     @Override
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
         List<InDoubtBranch> all = new ArrayList<>();
-        for (String database : routing.all()) {
+        for (String database : databases.refresh()) {
             all.addAll(routing.within(database, () -> participant.inDoubt(limit)));
         }
         return all.stream()

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An object of a class with {@link TccParticipant}, made fit for distributed transactions: its participants are for the coordinator,
@@ -27,9 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TccBean {
 
+    private static final Logger log = LoggerFactory.getLogger(TccBean.class);
+
     private final Class<?> type;
     private final Supplier<?> target;
-    private final @Nullable DatabaseRouting routing;
+    private final @Nullable ListedDatabases databases;
     private final Map<Signature, TccBranchParticipant> participants = new LinkedHashMap<>();
 
     private TccBean(
@@ -40,8 +44,8 @@ public final class TccBean {
             @Nullable DatabaseRouting routing) {
         this.type = type;
         this.target = target;
-        this.routing = routing;
-        TriedHere tried = new TriedHere(routing);
+        this.databases = routing == null ? null : new ListedDatabases(type.getName(), routing, log::warn);
+        TriedHere tried = new TriedHere(databases);
         List<TccMethods> found = TccScanner.scan(type);
         RowSteps steps = new RowSteps(transactions, new BranchRows(options.statementTimeout()));
         BranchFence fence = fenceOf(type, steps, tried);
@@ -89,7 +93,7 @@ public final class TccBean {
 
     /** One for each try, in a fixed order. */
     public List<TransactionParticipant> participants() {
-        DatabaseRouting present = routing;
+        ListedDatabases present = databases;
         return participants.values().stream()
                 .<TransactionParticipant>map(
                         participant -> present == null ? participant : new RoutedParticipant(participant, present))

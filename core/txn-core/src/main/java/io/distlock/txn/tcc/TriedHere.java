@@ -15,7 +15,7 @@ final class TriedHere {
     private static final int SIZE_MAX = 10_000;
     private static final int ARGUMENTS_LENGTH_MAX = 1024;
 
-    private final @Nullable DatabaseRouting routing;
+    private final @Nullable ListedDatabases databases;
     private final Map<BranchId, Tried> branches = new LinkedHashMap<>() { // guarded by itself
                 private static final long serialVersionUID = 1L;
 
@@ -34,13 +34,13 @@ final class TriedHere {
      */
     record Tried(String database, boolean isPrepared, @Nullable String arguments) {}
 
-    /** @param routing null if there is one database */
-    TriedHere(@Nullable DatabaseRouting routing) {
-        this.routing = routing;
+    /** @param databases null if there is one database */
+    TriedHere(@Nullable ListedDatabases databases) {
+        this.databases = databases;
     }
 
     void begins(BranchId branch) {
-        Tried tried = new Tried(routing == null ? "" : routing.current(), false, null);
+        Tried tried = new Tried(databases == null ? "" : databases.current(), false, null);
         synchronized (branches) {
             branches.put(branch, tried);
         }

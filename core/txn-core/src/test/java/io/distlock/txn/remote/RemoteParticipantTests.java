@@ -75,6 +75,14 @@ class RemoteParticipantTests {
     }
 
     @ParameterizedTest
+    @CsvSource({"UNKNOWN, DatabaseRouting.all()", "UNFINISHED, check the log of service", "PREPARED, check the log of service"})
+    void pendingCommitNamesARemedy(BranchOutcome outcome, String remedy) {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> answering(outcome).commit(BRANCH))
+                .withMessageContaining(remedy);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "COMMITTED, COMMITTED",
         "ROLLED_BACK, ROLLED_BACK",

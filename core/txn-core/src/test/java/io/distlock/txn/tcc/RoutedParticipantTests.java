@@ -8,8 +8,11 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.TransactionParticipant;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract where a data source chooses the database by the tenant of its thread, and others call without one. */
 class RoutedParticipantTests extends LedgerContract {
@@ -145,6 +151,50 @@ class RoutedParticipantTests extends LedgerContract {
         assertThat(DATABASES.get("default").stateOf(branch)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tryInAnUnlistedDatabaseRunsWithOneWarning(boolean strict) throws Exception {
+        TccBean bean = ledger(TccOptions.defaults().withStrict(strict), () -> List.of("north"));
+        String entry = "unlisted-" + strict;
+
+        List<String> warnings = routingWarnings(() -> {
+            post(bean, new FakeTransaction(), "north", "listed");
+            post(bean, new FakeTransaction(), "south", entry);
+            post(bean, new FakeTransaction(), "south", "again");
+        });
+
+        assertThat(warnings).singleElement().asString().contains("'south'", "Add the key to all() on every instance");
+        assertThat(DATABASES.get("south").stepsOf(entry)).containsExactly("try");
+    }
+
+    @Test
+    void databaseThatRecoveryNoLongerSeesIsReported() throws Exception {
+        List<String> keys = new ArrayList<>(List.of("north", "south"));
+        TccBean bean = ledger(TccOptions.defaults(), () -> keys);
+        post(bean, new FakeTransaction(), "south", "before");
+        keys.remove("south");
+        var unused = bean.participants().get(0).inDoubt(1);
+
+        List<String> warnings = routingWarnings(() -> post(bean, new FakeTransaction(), "south", "after"));
+
+        assertThat(warnings).singleElement().asString().contains("'south'");
+    }
+
+    private static List<String> routingWarnings(Runnable work) {
+        PrintStream original = System.err;
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(captured, true, StandardCharsets.UTF_8));
+        try {
+            work.run();
+        } finally {
+            System.setErr(original);
+        }
+        return captured.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.contains("WARN") && line.contains("DatabaseRouting"))
+                .toList();
+    }
+
     private static BranchId post(TccBean bean, FakeTransaction transaction, String tenant, String entry) {
         FakeCoordinator coordinator = new FakeCoordinator();
         TENANT.set(tenant);
@@ -157,11 +207,17 @@ class RoutedParticipantTests extends LedgerContract {
     }
 
     private static TccBean ledger(boolean isRouted) {
+        if (isRouted) {
+            return ledger(TccOptions.defaults(), DATABASES::keySet);
+        }
+        JdbcLocalTransactions transactions = new JdbcLocalTransactions(dataSourceOfTheThread());
+        return TccBean.of(new LedgerInDatabase(transactions, StepHook.NOTHING), transactions);
+    }
+
+    private static TccBean ledger(TccOptions options, Supplier<Collection<String>> keys) {
         JdbcLocalTransactions transactions = new JdbcLocalTransactions(dataSourceOfTheThread());
         LedgerInDatabase target = new LedgerInDatabase(transactions, StepHook.NOTHING);
-        return isRouted
-                ? TccBean.of(LedgerInDatabase.class, () -> target, transactions, TccOptions.defaults(), new ByTenant())
-                : TccBean.of(target, transactions);
+        return TccBean.of(LedgerInDatabase.class, () -> target, transactions, options, new ByTenant(keys));
     }
 
     private static DataSource dataSourceOfTheThread() {
@@ -175,7 +231,7 @@ class RoutedParticipantTests extends LedgerContract {
                 });
     }
 
-    private static final class ByTenant implements DatabaseRouting {
+    private record ByTenant(Supplier<Collection<String>> keys) implements DatabaseRouting {
 
         @Override
         public String current() {
@@ -184,7 +240,7 @@ class RoutedParticipantTests extends LedgerContract {
 
         @Override
         public Collection<String> all() {
-            return DATABASES.keySet();
+            return keys.get();
         }
 
         @Override
