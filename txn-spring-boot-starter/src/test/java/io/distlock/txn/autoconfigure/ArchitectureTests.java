@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 @AnalyzeClasses(packages = "io.distlock.txn.autoconfigure", importOptions = DoNotIncludeTests.class)
 class ArchitectureTests {
@@ -32,6 +33,15 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.distlock.txn.autoconfigure.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule onePackageRemovesSynchronizations = noClasses()
+            .that()
+            .resideOutsideOfPackage("..synchronization")
+            .should()
+            .callMethod(TransactionSynchronizationManager.class, "clearSynchronization")
+            .orShould()
+            .callMethod(TransactionSynchronizationManager.class, "clear");
 
     @ArchTest
     static final ArchRule wiringKnowsNothingBelowIt = noClasses()

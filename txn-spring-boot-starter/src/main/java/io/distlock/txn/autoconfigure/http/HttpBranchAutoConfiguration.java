@@ -7,10 +7,12 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
-import io.distlock.txn.autoconfigure.manager.CallWarnings;
+import io.distlock.txn.autoconfigure.incoming.BranchWatcher;
+import io.distlock.txn.autoconfigure.incoming.CallSupport;
+import io.distlock.txn.autoconfigure.incoming.CallWarnings;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
-import io.distlock.txn.autoconfigure.outcome.BranchWatcher;
-import io.distlock.txn.autoconfigure.outcome.XaBranches;
 import io.distlock.txn.remote.OutgoingCalls;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.RemoteKeys;
@@ -173,18 +175,19 @@ public final class HttpBranchAutoConfiguration {
         SingletonSupplier<Boolean> hasRouter =
                 SingletonSupplier.of(() -> Stream.of(beans.getBeanNamesForType(DataSource.class))
                         .anyMatch(name -> DataSourceKind.of(name, beans) == DataSourceKind.ROUTING));
+        Supplier<List<CallListener>> observers = once(listeners);
         return new IncomingBranches(
                 runtime(settings.keys()),
                 settings.options(),
                 engines::getObject,
-                new CallRunner(
+                new CallSupport(
                         SingletonSupplier.of(() -> coordinator.getObject().manager())::obtain,
                         SingletonSupplier.of(() -> Optional.ofNullable(xa.getIfAvailable()))::obtain,
                         watcher,
                         StrictMode.of(environment),
                         new CallWarnings(StrictMode.of(environment), hasRouter::obtain)),
                 logs.client(),
-                once(listeners));
+                status -> observers.get().forEach(listener -> listener.refused(status)));
     }
 
     /** Looks the beans up at first use, and not for every call. */

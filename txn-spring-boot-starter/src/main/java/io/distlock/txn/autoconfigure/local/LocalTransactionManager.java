@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
+import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;

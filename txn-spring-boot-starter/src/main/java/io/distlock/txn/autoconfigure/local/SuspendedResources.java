@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,8 +18,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * transaction and are still called when it ends. Confined to a thread.
  */
 final class SuspendedResources {
-
-    private static final String MYBATIS = "org.mybatis.";
 
     private final List<Suspended> suspended = new ArrayList<>();
     private final Map<Object, Object> resources = new HashMap<>();
@@ -36,13 +36,13 @@ final class SuspendedResources {
         List<TransactionSynchronization> idle =
                 all.stream().filter(SuspendedResources::isIdleSession).toList();
         if (!idle.isEmpty()) {
-            register(all.stream().filter(one -> !idle.contains(one)).toList());
+            Synchronizations.replace(all.stream().filter(one -> !idle.contains(one)).toList());
             idle.forEach(SuspendedResources::end);
         }
     }
 
     private static boolean isIdleSession(TransactionSynchronization synchronization) {
-        if (!synchronization.getClass().getName().startsWith(MYBATIS)) {
+        if (!SynchronizationKind.MYBATIS_SESSION.matches(synchronization)) {
             return false;
         }
         Map<Object, Object> held = suspended(synchronization);
@@ -68,7 +68,7 @@ final class SuspendedResources {
         SuspendedResources work = new SuspendedResources();
         List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
         try {
-            register(all.stream().map(work::suspend).toList());
+            Synchronizations.replace(all.stream().map(work::suspend).toList());
         } catch (RuntimeException | Error e) {
             work.suspended.forEach(one -> one.original.resume());
             throw e;
@@ -83,7 +83,7 @@ final class SuspendedResources {
         }
         List<Suspended> free = suspended.stream().filter(Suspended::isPlaceFree).toList();
         // first, so that they are completed whatever becomes of the rest
-        register(TransactionSynchronizationManager.getSynchronizations().stream()
+        Synchronizations.replace(TransactionSynchronizationManager.getSynchronizations().stream()
                 .map(one -> one instanceof Suspended own && free.contains(own) ? own.original : one)
                 .toList());
         suspended.removeAll(free);
@@ -110,12 +110,6 @@ final class SuspendedResources {
         held.keySet()
                 .removeAll(TransactionSynchronizationManager.getResourceMap().keySet());
         return held;
-    }
-
-    private static void register(List<TransactionSynchronization> synchronizations) {
-        TransactionSynchronizationManager.clearSynchronization();
-        TransactionSynchronizationManager.initSynchronization();
-        synchronizations.forEach(TransactionSynchronizationManager::registerSynchronization);
     }
 
     /** Calls with these resources on the thread instead of those that have taken their places. */

@@ -2,12 +2,12 @@ package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -18,9 +18,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
  * would let others see old data. The call comes on another thread, except for synchronizations that give back resources of the caller's
  * thread. One that has resources there and elsewhere can be {@link AutoCloseable}: it is closed when the thread leaves.
  */
-public final class DeferredAfterCompletion {
-
-    private static final Logger log = LoggerFactory.getLogger(DeferredAfterCompletion.class);
+final class DeferredAfterCompletion {
 
     private DeferredAfterCompletion() {}
 
@@ -36,13 +34,10 @@ public final class DeferredAfterCompletion {
         if (late.isEmpty()) {
             return;
         }
-        TransactionSynchronizationManager.clearSynchronization();
-        TransactionSynchronizationManager.initSynchronization();
-        for (TransactionSynchronization synchronization : all) {
-            TransactionSynchronizationManager.registerSynchronization(
-                    canBeLate(synchronization) ? new OnlyAfterCommit(synchronization) : synchronization);
-        }
-        late.forEach(DeferredAfterCompletion::leave);
+        Synchronizations.replace(all.stream()
+                .map(synchronization -> canBeLate(synchronization) ? new OnlyAfterCommit(synchronization) : synchronization)
+                .toList());
+        late.forEach(Synchronizations::leaveThread);
         transaction
                 .completion()
                 .thenAccept(outcome -> run(
@@ -51,21 +46,10 @@ public final class DeferredAfterCompletion {
                                 new ArrayList<>(late), status(outcome))));
     }
 
-    /** Lets a synchronization that completes on another thread release what it has on this one. */
-    public static void leave(TransactionSynchronization synchronization) {
-        if (synchronization instanceof AutoCloseable closeable) {
-            try {
-                closeable.close();
-            } catch (Exception e) {
-                log.warn("A synchronization could not leave the thread of its transaction", e);
-            }
-        }
-    }
-
     /** Those that Spring has for connections and the like belong to the thread. */
     private static boolean canBeLate(TransactionSynchronization synchronization) {
         return !(synchronization instanceof ResourceHolderSynchronization)
-                && !synchronization.getClass().getName().startsWith("org.springframework.");
+                && !SynchronizationKind.of(synchronization).isOfSpring();
     }
 
     private static int status(Outcome outcome) {

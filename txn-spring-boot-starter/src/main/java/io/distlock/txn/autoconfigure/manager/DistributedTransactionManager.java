@@ -141,8 +141,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         super.prepareSynchronization(status, definition);
         if (IncomingCall.current().isPresent() && !status.isNewTransaction()) {
             TransactionOptions own = options(definition);
-            OutermostMethod.enter(
-                    status, own.name(), Optional.of(own.timeout()).filter(limit -> !limit.equals(timeout)), () -> {});
+            CalledMethods.current().ifPresent(methods -> methods.enter(
+                    status, own.name(), Optional.of(own.timeout()).filter(limit -> !limit.equals(timeout)), () -> {}));
         }
     }
 
@@ -167,7 +167,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     /** Marks it rollback-only instead of throwing: Spring would not roll back after a {@link TransactionException} here. */
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
-        OutermostMethod.commit(status);
+        CalledMethods.current().ifPresent(methods -> methods.commit(status));
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
                 && transaction(status).current().joined().stream().noneMatch(JoinedResource::takesEntities)) {
@@ -193,7 +193,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
-        OutermostMethod.rollback(status);
+        CalledMethods.current().ifPresent(methods -> methods.rollback(status));
         ThreadTransaction current = transaction(status).current();
         if (current.transaction().rollbackCause().isEmpty()) {
             setRollbackOnly(

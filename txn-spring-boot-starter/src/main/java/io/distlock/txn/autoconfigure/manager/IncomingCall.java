@@ -27,5 +27,5 @@ public interface IncomingCall extends Transaction {
     Future<?> limit(Duration timeout, String method);
 
     /** Tracks the transactional methods that the call runs. */
-    OutermostMethod outermostMethod();
+    CalledMethods methods();
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import java.util.List;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -9,9 +10,6 @@ import org.springframework.transaction.support.TransactionSynchronization;
  * no transaction of a database.
  */
 public final class UnboundEntityManagers {
-
-    /** Spring registers its class of this package with the transaction that such an {@code EntityManager} is used in. */
-    private static final String PACKAGE = "org.springframework.orm.";
 
     private UnboundEntityManagers() {}
 
@@ -24,8 +22,7 @@ public final class UnboundEntityManagers {
      */
     public static void requireNone(List<TransactionSynchronization> synchronizations, String name) {
         if (synchronizations.stream()
-                .anyMatch(
-                        synchronization -> synchronization.getClass().getName().startsWith(PACKAGE))) {
+                .map(SynchronizationKind::of).anyMatch(SynchronizationKind::isOrm)) {
             throw new IllegalTransactionStateException(
                     "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;"
                                     .formatted(name)

@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.tcc.Fence;
 import io.distlock.txn.tcc.TccParticipant;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,10 +22,6 @@ import org.springframework.util.ReflectionUtils;
 final class TryCallbacks {
 
     private static final Log log = LogFactory.getLog(TryCallbacks.class);
-
-    /** Sessions, caches and locks are meant to follow the local commit, which makes the try's rows visible. */
-    private static final List<String> LOCAL_RESOURCES = List.of(
-            "org.springframework.orm.", "org.springframework.data.", "org.springframework.cache.", "io.distlock.lock.");
 
     private final StrictMode strict;
     private final Map<Class<?>, Boolean> localFences = new ConcurrentHashMap<>();
@@ -62,12 +58,8 @@ final class TryCallbacks {
     /** Ignores synchronizations that only implement {@code afterCompletion}, because libraries use that for cleanup. */
     private static Optional<String> afterCommitCallback(TransactionSynchronization synchronization) {
         Class<?> callbackClass = synchronization.getClass();
-        // Spring's synchronization for event listeners is not public.
-        Field field = ReflectionUtils.findField(callbackClass, null, TransactionalApplicationListener.class);
-        if (field != null
-                && field.trySetAccessible()
-                && ReflectionUtils.getField(field, synchronization)
-                        instanceof TransactionalApplicationListener<?> listener) {
+        TransactionalApplicationListener<?> listener = SpringInternals.listenerOf(synchronization).orElse(null);
+        if (listener != null) {
             return listener.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT
                     ? Optional.empty()
                     : Optional.of(
@@ -77,7 +69,7 @@ final class TryCallbacks {
         }
         Method afterCommit = ReflectionUtils.findMethod(callbackClass, "afterCommit");
         boolean overridden = afterCommit != null && afterCommit.getDeclaringClass() != TransactionSynchronization.class;
-        return overridden && LOCAL_RESOURCES.stream().noneMatch(callbackClass.getName()::startsWith)
+        return overridden && !SynchronizationKind.of(synchronization).followsLocalCommit()
                 ? Optional.of(callbackClass.getName())
                 : Optional.empty();
     }

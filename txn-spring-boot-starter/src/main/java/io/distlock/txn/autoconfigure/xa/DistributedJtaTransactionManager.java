@@ -2,10 +2,10 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.OutermostMethod;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
@@ -90,19 +90,19 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         if (TransactionSynchronizationManager.getResource(SuspendedCall.class) instanceof SuspendedCall suspended) {
             suspended.guard(status, definition, transactions);
         }
-        OutermostMethod.enter(
+        CalledMethods.current().ifPresent(methods -> methods.enter(
                 status,
                 name(definition),
                 Optional.of(determineTimeout(definition))
                         .filter(seconds -> seconds > 0)
                         .map(Duration::ofSeconds),
-                () -> isolation.apply(definition, name(definition)));
+                () -> isolation.apply(definition, name(definition))));
     }
 
     @Override
     protected Object doSuspend(Object transaction) {
-        Optional<OutermostMethod> afterWrite =
-                IncomingCall.current().map(IncomingCall::outermostMethod).filter(OutermostMethod::isAfterWrite);
+        Optional<CalledMethods> afterWrite =
+                IncomingCall.current().map(IncomingCall::methods).filter(CalledMethods::isAfterWrite);
         Object suspended = super.doSuspend(transaction);
         if (afterWrite.isEmpty()) {
             return suspended;
@@ -124,13 +124,13 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
 
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
-        OutermostMethod.commit(status);
+        CalledMethods.current().ifPresent(methods -> methods.commit(status));
     }
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
         super.doSetRollbackOnly(status);
-        OutermostMethod.rollback(status);
+        CalledMethods.current().ifPresent(methods -> methods.rollback(status));
     }
 
     @Override
@@ -175,11 +175,11 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
     /** An incoming call that holds row locks, which its handler expects to have been released by a commit. */
     private static final class SuspendedCall {
 
-        private final OutermostMethod earlier;
+        private final CalledMethods earlier;
         private final Object transaction;
         private boolean guarded;
 
-        SuspendedCall(OutermostMethod earlier, Object transaction) {
+        SuspendedCall(CalledMethods earlier, Object transaction) {
             this.earlier = earlier;
             this.transaction = transaction;
         }

@@ -10,6 +10,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
+import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import io.distlock.txn.xa.XaUserTransaction;
@@ -74,6 +75,7 @@ public final class DistributedTransactionXaAutoConfiguration {
             DistributedTransactionProperties properties,
             ConfigurableListableBeanFactory beans,
             Environment environment) {
+        SpringInternals.verify();
         return new DistributedJtaTransactionManager(
                 transactions, properties.timeout(), primaryDataSource(beans), StrictMode.of(environment));
     }

@@ -1,16 +1,13 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.IsolationGuard;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
-import java.util.List;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** Passes the completion of an incoming call to a JTA synchronization. */
 sealed class JtaCompletion implements TransactionSynchronization {
-
-    /** They release cache entries and sessions, which is correct for either outcome, so they do not cost a marker row. */
-    private static final List<String> RESOURCE_MANAGERS = List.of("org.hibernate.", "org.messaginghub.");
 
     private final Synchronization synchronization;
 
@@ -22,8 +19,9 @@ sealed class JtaCompletion implements TransactionSynchronization {
         return isOfResourceManager(synchronization) ? new Guard(synchronization) : new JtaCompletion(synchronization);
     }
 
+    /** Such a synchronization does not need the outcome, so it does not cost a marker row. */
     static boolean isOfResourceManager(Synchronization synchronization) {
-        return RESOURCE_MANAGERS.stream().anyMatch(synchronization.getClass().getName()::startsWith);
+        return SynchronizationKind.isJtaResourceManager(synchronization);
     }
 
     /** JTA completes before Spring does. */

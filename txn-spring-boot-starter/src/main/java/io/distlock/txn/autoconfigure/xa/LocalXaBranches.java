@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
-import io.distlock.txn.autoconfigure.outcome.XaBranches;
+import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.OutcomeMarkers;
 import io.distlock.txn.xa.PreparedSiblings;

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

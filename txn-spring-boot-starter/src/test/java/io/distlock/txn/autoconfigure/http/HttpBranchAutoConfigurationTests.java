@@ -12,6 +12,7 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.http.client.HttpBranchClientAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.reactive.HttpBranchWebFluxAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.servlet.HttpBranchServletAutoConfiguration;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.spi.TransactionParticipant;
 import java.net.URI;
 import java.util.List;

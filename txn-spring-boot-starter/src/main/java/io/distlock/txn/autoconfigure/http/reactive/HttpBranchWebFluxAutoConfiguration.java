@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.HttpBranchProperties;
-import io.distlock.txn.autoconfigure.http.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

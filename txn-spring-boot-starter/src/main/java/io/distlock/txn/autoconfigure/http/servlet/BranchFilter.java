@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
 import io.distlock.concurrent.Waits;
-import io.distlock.txn.autoconfigure.http.IncomingBranches;
-import io.distlock.txn.autoconfigure.http.IncomingBranches.Done;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
 import io.distlock.txn.remote.Refusal;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;

@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.http.servlet;
 
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.HttpBranchProperties;
-import io.distlock.txn.autoconfigure.http.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
-import io.distlock.txn.autoconfigure.http.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import java.nio.charset.StandardCharsets;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.springframework.aot.hint.MemberCategory;

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.http;
+package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,28 +47,29 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
     private final RemoteRuntime runtime;
     private final RemoteOptions options;
     private final Supplier<TransactionEngines> engines;
-    private final CallRunner runner;
+    private final CallSupport support;
     private final ForeignLogs foreignLogs;
-    private final Supplier<List<CallListener>> listeners;
+    private final IntConsumer onRefusal;
     private final Set<Refusal.Reason> reported = ConcurrentHashMap.newKeySet();
     private final ReentrantLock changes = new ReentrantLock();
     private volatile @Nullable Serving serving; // changed under the lock
 
     private record Serving(RunningEngine engine, RemoteBranches branches, ServiceLogServer ownLog) {}
 
-    IncomingBranches(
+    /** @param onRefusal receives the status of each rejected request */
+    public IncomingBranches(
             RemoteRuntime runtime,
             RemoteOptions options,
             Supplier<TransactionEngines> engines,
-            CallRunner runner,
+            CallSupport support,
             ForeignLogs foreignLogs,
-            Supplier<List<CallListener>> listeners) {
+            IntConsumer onRefusal) {
         this.runtime = runtime;
         this.options = options;
         this.engines = engines;
-        this.runner = runner;
+        this.support = support;
         this.foreignLogs = foreignLogs;
-        this.listeners = listeners;
+        this.onRefusal = onRefusal;
     }
 
     /** Work for a call. */
@@ -106,7 +108,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
                 tell(refused.refusal());
             } else if (method.equals("POST") && ((ServeResult.Answered) result).status() < REDIRECTION) {
                 String[] command = path.substring(PATH.length()).split("/");
-                return runner.watcher().commandExecuted(command[0], command[1]).thenApply(done -> result);
+                return support.watcher().commandExecuted(command[0], command[1]).thenApply(done -> result);
             }
             return CompletableFuture.completedFuture(result);
         });
@@ -117,7 +119,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
      * refusal or a redirect if anything has been done before.
      */
     public Done perform(RemoteBranch branch, Work work) {
-        return runner.run(serving().engine(), branch, work);
+        return new IncomingTransaction(serving().engine(), branch, support).run(work);
     }
 
     /** An exception handler made the response. The vote is no, unless the call did nothing and the status shows the failure. */
@@ -145,7 +147,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
     }
 
     /** Lists this instance's prepared branches, except those that recovery fails to complete. */
-    CompletionStage<List<BranchId>> completingBranches() {
+    public CompletionStage<List<BranchId>> completingBranches() {
         Serving present = serving;
         if (present == null) {
             return CompletableFuture.completedFuture(List.of());
@@ -159,7 +161,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         Level level = reported.add(refusal.reason()) ? Level.WARN : Level.DEBUG; // anyone can cause these
         log.atLevel(level)
                 .log("Rejected a request of another service with {}: {}", refusal.status(), refusal.message());
-        listeners.get().forEach(listener -> listener.refused(refusal.status()));
+        onRefusal.accept(refusal.status());
     }
 
     /** What belongs to the engine of now, which a restarted application makes anew. */

@@ -1,14 +1,13 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
@@ -52,7 +51,7 @@ public final class CallWarnings {
     void checkCallbacks() {
         if (hasRouter.getAsBoolean()
                 && TransactionSynchronizationManager.getSynchronizations().stream()
-                        .anyMatch(CallWarnings::isOfApplication)) {
+                        .map(SynchronizationKind::of).anyMatch(SynchronizationKind::runsApplicationCode)) {
             lenient.report(
                     logger,
                     "An incoming call has transaction callbacks, and the application has a routing DataSource. They run after the handler has"
@@ -61,18 +60,10 @@ public final class CallWarnings {
         }
     }
 
-    private static boolean isOfApplication(TransactionSynchronization synchronization) {
-        String type = synchronization.getClass().getName();
-        return type.startsWith("org.springframework.transaction.event.")
-                || Stream.of("org.springframework.", "org.mybatis.", "io.distlock.lock.")
-                        .noneMatch(type::startsWith);
-    }
-
     /** To be called outside transactional methods, where Spring keeps the first connection of a data source. */
     void checkRouters() {
         if (TransactionSynchronizationManager.getSynchronizations().stream()
-                .noneMatch(
-                        synchronization -> synchronization.getClass().getName().equals(DataAccessScope.CONNECTION))) {
+                .noneMatch(SynchronizationKind.CONNECTION::matches)) {
             return;
         }
         for (Object key : TransactionSynchronizationManager.getResourceMap().keySet()) {

@@ -1,10 +1,8 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -15,11 +13,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class DataAccessScope {
 
-    static final String CONNECTION = "org.springframework.jdbc.datasource.DataSourceUtils$ConnectionSynchronization";
-
-    private static final Set<String> TYPES =
-            Set.of(CONNECTION, "org.mybatis.spring.SqlSessionUtils$SqlSessionSynchronization");
-
     private final List<TransactionSynchronization> outer;
 
     /** Suspends what the call has opened outside its transactional methods, because that may still be in use. */
@@ -27,7 +20,7 @@ final class DataAccessScope {
         TransactionSynchronizationManager.getSynchronizations().stream()
                 .filter(DataAccessScope::isScoped)
                 .forEach(synchronization -> synchronization.beforeCommit(false));
-        this.outer = take(DataAccessScope::isScoped);
+        this.outer = Synchronizations.take(DataAccessScope::isScoped);
         outer.forEach(TransactionSynchronization::suspend);
     }
 
@@ -40,25 +33,11 @@ final class DataAccessScope {
 
     void close() {
         try {
-            release(take(DataAccessScope::isScoped));
+            release(Synchronizations.take(DataAccessScope::isScoped));
         } finally {
             outer.forEach(TransactionSynchronization::resume);
             outer.forEach(TransactionSynchronizationManager::registerSynchronization);
         }
-    }
-
-    /** Removes the matching synchronizations from this thread's transaction, and returns them. */
-    static List<TransactionSynchronization> take(Predicate<TransactionSynchronization> filter) {
-        Map<Boolean, List<TransactionSynchronization>> parts =
-                TransactionSynchronizationManager.getSynchronizations().stream()
-                        .collect(Collectors.partitioningBy(filter));
-        List<TransactionSynchronization> taken = parts.getOrDefault(true, List.of());
-        if (!taken.isEmpty()) {
-            TransactionSynchronizationManager.clearSynchronization();
-            TransactionSynchronizationManager.initSynchronization();
-            parts.getOrDefault(false, List.of()).forEach(TransactionSynchronizationManager::registerSynchronization);
-        }
-        return taken;
     }
 
     /** These synchronizations only unbind and close, and COMMITTED keeps Spring from clearing an open-in-view session. */
@@ -69,6 +48,6 @@ final class DataAccessScope {
     }
 
     private static boolean isScoped(TransactionSynchronization synchronization) {
-        return TYPES.contains(synchronization.getClass().getName());
+        return SynchronizationKind.of(synchronization).isJdbcSession();
     }
 }

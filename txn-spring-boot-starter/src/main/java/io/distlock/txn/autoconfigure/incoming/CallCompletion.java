@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.outcome;
+package io.distlock.txn.autoconfigure.incoming;
 
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_COMMITTED;
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
@@ -30,7 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>The decision log is no evidence of that outcome, because a COMMIT is collected once all branches acknowledge it. The evidence is the
  * status of a TCC branch or, with XA only, a marker row. Confined to one thread at a time.
  */
-public final class CallCompletion implements EarlierCalls {
+final class CallCompletion implements EarlierCalls {
 
     private static final Log logger = LogFactory.getLog(CallCompletion.class);
 
@@ -47,7 +47,7 @@ public final class CallCompletion implements EarlierCalls {
     private @Nullable AfterCallbacks callbacks;
 
     /** To be created on the thread of the call, before its transaction begins. */
-    public CallCompletion(
+    CallCompletion(
             SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa, StrictMode strict) {
         this.call = call;
         this.participants = participants;
@@ -73,7 +73,7 @@ public final class CallCompletion implements EarlierCalls {
     }
 
     /** Ensures that the outcome can be determined later, if a callback needs it. A failure makes the call vote no. */
-    public void beforeVote() {
+    void beforeVote() {
         Optional<TransactionSynchronization> callback = AfterCallbacks.firstNeedingOutcome();
         needsOutcome = callback.isPresent();
         reliesOnBranches = !rememberingBranches().isEmpty();
@@ -101,7 +101,7 @@ public final class CallCompletion implements EarlierCalls {
     }
 
     /** The call has voted yes. Locks wait only for XA work, whose writes are not visible yet. */
-    public void voted() {
+    void voted() {
         if (call.ownBranches().stream().noneMatch(this::isXa)) {
             guards = AfterCallbacks.detach(IsolationGuard.class::isInstance);
         }
@@ -109,7 +109,7 @@ public final class CallCompletion implements EarlierCalls {
     }
 
     /** The transaction has left this thread. */
-    public void leave(BranchWatcher watcher) {
+    void leave(BranchWatcher watcher) {
         if (guards != null && !guards.isEmpty()) {
             guards.run(call.branch(), STATUS_UNKNOWN);
         }

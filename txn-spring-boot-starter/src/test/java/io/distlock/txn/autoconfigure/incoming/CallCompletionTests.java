@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.outcome;
+package io.distlock.txn.autoconfigure.incoming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;

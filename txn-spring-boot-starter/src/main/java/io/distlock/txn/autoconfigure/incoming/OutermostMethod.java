@@ -1,5 +1,9 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.txn.autoconfigure.manager.CalledMethods;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -17,7 +21,7 @@ import org.springframework.util.ClassUtils;
  * The method of an incoming call that would have begun a transaction if the call had carried none. Spring sees it as a mere participant, so
  * the transaction managers apply its attributes and give it its own sessions through this class. Confined to the thread of the call.
  */
-public final class OutermostMethod {
+final class OutermostMethod implements CalledMethods {
 
     private static final boolean HAS_JPA = Stream.of(
                     "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
@@ -32,76 +36,64 @@ public final class OutermostMethod {
     private record Running(
             TransactionStatus status, boolean readOnly, DataAccessScope scope, Optional<Future<?>> timer) {}
 
-    public OutermostMethod(IncomingCall call, CallWarnings warnings) {
+    OutermostMethod(IncomingCall call, CallWarnings warnings) {
         this.call = call;
         this.warnings = warnings;
     }
 
-    /**
-     * Called for every transactional method; acts only for an outermost one.
-     *
-     * @param apply applies further attributes
-     */
-    public static void enter(DefaultTransactionStatus status, String name, Optional<Duration> timeout, Runnable apply) {
-        OutermostMethod method = current().orElse(null);
-        if (method == null || method.running != null || !status.hasTransaction() || status.isNewTransaction()) {
+    @Override
+    public void enter(DefaultTransactionStatus status, String name, Optional<Duration> timeout, Runnable apply) {
+        if (running != null || !status.hasTransaction() || status.isNewTransaction()) {
             return;
         }
         apply.run();
-        method.warnings.checkRouters();
-        if (method.canCommit()) {
-            method.contexts().ifPresent(jpa -> jpa.beforeMethod(status.isReadOnly()));
+        warnings.checkRouters();
+        if (canCommit()) {
+            contexts().ifPresent(jpa -> jpa.beforeMethod(status.isReadOnly()));
         }
-        method.running = new Running(
-                status,
-                status.isReadOnly(),
-                new DataAccessScope(),
-                timeout.map(limit -> method.call.limit(limit, name)));
+        running = new Running(
+                status, status.isReadOnly(), new DataAccessScope(), timeout.map(limit -> call.limit(limit, name)));
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(status.isReadOnly());
     }
 
     /** Flushes, so that a constraint violation surfaces in the method, and fails if the method has timed out. */
-    public static void commit(DefaultTransactionStatus status) {
-        OutermostMethod method = current().orElse(null);
-        Running ending = method == null ? null : method.running;
-        if (method == null || ending == null || ending.status() != status) {
+    @Override
+    public void commit(DefaultTransactionStatus status) {
+        Running ending = running;
+        if (ending == null || ending.status() != status) {
             return;
         }
         try {
-            if (method.canCommit()) {
-                method.flush(ending);
+            if (canCommit()) {
+                flush(ending);
             }
         } finally {
-            method.leave(ending);
+            leave(ending);
         }
-        method.call
-                .rollbackCause()
-                .filter(TransactionTimedOutException.class::isInstance)
-                .ifPresent(cause -> {
-                    throw new UnexpectedRollbackException(String.valueOf(cause.getMessage()), cause);
-                });
-    }
-
-    public static void rollback(DefaultTransactionStatus status) {
-        current().ifPresent(method -> {
-            if (method.running != null && method.running.status() == status) {
-                method.leave(method.running);
-            }
+        call.rollbackCause().filter(TransactionTimedOutException.class::isInstance).ifPresent(cause -> {
+            throw new UnexpectedRollbackException(String.valueOf(cause.getMessage()), cause);
         });
     }
 
-    /** Whether a writing method has returned and none is running, so that its work would have committed in a call without a transaction. */
+    @Override
+    public void rollback(DefaultTransactionStatus status) {
+        if (running != null && running.status() == status) {
+            leave(running);
+        }
+    }
+
+    @Override
     public boolean isAfterWrite() {
         return hasWritten && running == null;
     }
 
-    /** Reports a method that suspends the call {@linkplain #isAfterWrite after a write}. */
+    @Override
     public void suspendedBy(String method) {
         warnings.separateTransaction(method);
     }
 
     /** The handler has returned. */
-    public void beforeVote() {
+    void beforeVote() {
         warnings.checkCallbacks();
         warnings.checkRouters();
         contexts().ifPresent(jpa -> {
@@ -145,11 +137,5 @@ public final class OutermostMethod {
             contexts = new PersistenceContexts(warnings);
         }
         return Optional.ofNullable(contexts);
-    }
-
-    private static Optional<OutermostMethod> current() {
-        return IncomingCall.current()
-                .filter(call -> !ThreadTransaction.isEnding(call))
-                .map(IncomingCall::outermostMethod);
     }
 }

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.incoming;
 
 import jakarta.persistence.EntityManager;
 import java.io.Serial;

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.synchronization;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * The synchronizations of the distributed transaction, removed from the thread for a moment. A manager of local transactions that found them
  * would complete them with its own commit, long before the global outcome.
  */
-record SavedSynchronizations(
+public record SavedSynchronizations(
         boolean active,
         List<TransactionSynchronization> registered,
         @Nullable String name,
@@ -18,7 +18,7 @@ record SavedSynchronizations(
         boolean actual) {
 
     /** Leaves the thread without synchronization. */
-    static SavedSynchronizations save() {
+    public static SavedSynchronizations save() {
         boolean active = TransactionSynchronizationManager.isSynchronizationActive();
         SavedSynchronizations present = new SavedSynchronizations(
                 active,
@@ -32,7 +32,7 @@ record SavedSynchronizations(
     }
 
     /** Replaces what the thread has by what was put aside. */
-    void restore() {
+    public void restore() {
         TransactionSynchronizationManager.clear();
         if (active) {
             TransactionSynchronizationManager.initSynchronization();

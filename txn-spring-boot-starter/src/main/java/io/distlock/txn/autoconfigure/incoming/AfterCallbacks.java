@@ -1,8 +1,9 @@
-package io.distlock.txn.autoconfigure.outcome;
+package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.spring.IsolationGuard;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.autoconfigure.manager.DeferredAfterCompletion;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -25,10 +25,6 @@ import org.springframework.util.ClassUtils;
 final class AfterCallbacks {
 
     private static final Logger log = LoggerFactory.getLogger(AfterCallbacks.class);
-
-    /** Their synchronizations close connections and sessions, which happens at the vote. */
-    private static final List<String> DATA_ACCESS =
-            List.of("org.springframework.jdbc.", "org.springframework.orm.", "org.mybatis.");
 
     private final List<TransactionSynchronization> synchronizations;
     private final Map<Object, Object> resources = new HashMap<>();
@@ -46,13 +42,8 @@ final class AfterCallbacks {
 
     /** Takes the matching synchronizations away from this thread's transaction, which Spring then completes without them. */
     static AfterCallbacks detach(Predicate<TransactionSynchronization> filter) {
-        Map<Boolean, List<TransactionSynchronization>> waiting =
-                TransactionSynchronizationManager.getSynchronizations().stream()
-                        .collect(Collectors.partitioningBy(filter.and(AfterCallbacks::waits)));
-        TransactionSynchronizationManager.clearSynchronization();
-        register(waiting.getOrDefault(false, List.of()));
-        AfterCallbacks detached = new AfterCallbacks(waiting.getOrDefault(true, List.of()));
-        detached.synchronizations.forEach(DeferredAfterCompletion::leave);
+        AfterCallbacks detached = new AfterCallbacks(Synchronizations.take(filter.and(AfterCallbacks::waits)));
+        detached.synchronizations.forEach(Synchronizations::leaveThread);
         return detached;
     }
 
@@ -75,7 +66,7 @@ final class AfterCallbacks {
     /** Calls them as a transaction manager would, on a thread without a transaction. */
     void run(BranchId call, int status) {
         resources.forEach(TransactionSynchronizationManager::bindResource);
-        register(synchronizations);
+        Synchronizations.replace(synchronizations);
         try {
             for (TransactionSynchronization synchronization : synchronizations) {
                 if (synchronization instanceof IsolationGuard guard) {
@@ -86,9 +77,7 @@ final class AfterCallbacks {
                 synchronizations.forEach(synchronization -> afterCommit(call, synchronization));
             }
         } finally {
-            List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
-            TransactionSynchronizationManager.clearSynchronization();
-            TransactionSynchronizationUtils.invokeAfterCompletion(all, status);
+            TransactionSynchronizationUtils.invokeAfterCompletion(Synchronizations.deactivate(), status);
             resources.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
         }
     }
@@ -101,14 +90,10 @@ final class AfterCallbacks {
         }
     }
 
-    private static void register(List<TransactionSynchronization> synchronizations) {
-        TransactionSynchronizationManager.initSynchronization();
-        synchronizations.forEach(TransactionSynchronizationManager::registerSynchronization);
-    }
-
+    /** Connections and sessions close at the vote. */
     private static boolean waits(TransactionSynchronization synchronization) {
         Class<?> type = synchronization.getClass();
-        return DATA_ACCESS.stream().noneMatch(type.getName()::startsWith)
+        return !SynchronizationKind.of(synchronization).isDataAccess()
                 && (overrides(type, "afterCommit") || overrides(type, "afterCompletion", int.class));
     }
 

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.outcome;
+package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.outcome;
+package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.txn.engine.RetryPause;
 import java.util.function.LongSupplier;

@@ -1,40 +1,24 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import jakarta.persistence.EntityManager;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Ends the JPA persistence contexts of an incoming call with each outermost method, as its own transaction would. Otherwise, later methods
  * would get stale entities, and changes to detached ones would be written. Needs Spring ORM and XA. Confined to the thread of the call.
  */
 public final class PersistenceContexts {
-
-    private static final String SYNCHRONIZATION =
-            "org.springframework.orm.jpa.EntityManagerFactoryUtils$TransactionalEntityManagerSynchronization";
-
-    // Spring has no public accessors for these.
-    private static final Field HOLDER =
-            Objects.requireNonNull(ReflectionUtils.findField(ResourceHolderSynchronization.class, "resourceHolder"));
-    private static final Method OWNS_HOLDER = Objects.requireNonNull(
-            ReflectionUtils.findMethod(ResourceHolderSynchronization.class, "shouldUnbindAtCompletion"));
-
-    static {
-        ReflectionUtils.makeAccessible(HOLDER);
-        ReflectionUtils.makeAccessible(OWNS_HOLDER);
-    }
 
     private final @Nullable HibernateFlushing hibernate;
 
@@ -95,20 +79,19 @@ public final class PersistenceContexts {
 
     /** Open-in-view has closed its context by the end of the call, and Spring would fail to clear it. */
     void forgetClosed() {
-        DataAccessScope.take(synchronization -> isForEntityManager(synchronization)
+        Synchronizations.take(synchronization -> isForEntityManager(synchronization)
                 && managerOf(synchronization).anyMatch(manager -> !manager.isOpen()));
     }
 
     /** A closed context stays joined and would flush at the vote, so it is cleared first. That of open-in-view stays open. */
     private static void end() {
         owned().forEach(EntityManager::clear);
-        DataAccessScope.release(DataAccessScope.take(PersistenceContexts::isForEntityManager));
+        DataAccessScope.release(Synchronizations.take(PersistenceContexts::isForEntityManager));
     }
 
     private static List<EntityManager> owned() {
         return synchronizations()
-                .filter(synchronization ->
-                        Boolean.TRUE.equals(ReflectionUtils.invokeMethod(OWNS_HOLDER, synchronization)))
+                .filter(SpringInternals::ownsHolder)
                 .flatMap(PersistenceContexts::managerOf)
                 .filter(EntityManager::isOpen)
                 .toList();
@@ -127,12 +110,12 @@ public final class PersistenceContexts {
     }
 
     private static boolean isForEntityManager(TransactionSynchronization synchronization) {
-        return synchronization.getClass().getName().equals(SYNCHRONIZATION);
+        return SynchronizationKind.PERSISTENCE_CONTEXT.matches(synchronization);
     }
 
     private static Stream<EntityManager> managerOf(TransactionSynchronization synchronization) {
         return managerIn(
-                (EntityManagerHolder) Objects.requireNonNull(ReflectionUtils.getField(HOLDER, synchronization)));
+                (EntityManagerHolder) SpringInternals.holderOf(synchronization));
     }
 
     /** A holder has no {@code EntityManager} once Spring has released it, and offers no public way to ask. */

@@ -1,0 +1,14 @@
+package io.distlock.txn.autoconfigure.incoming;
+
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What all incoming calls of an application share. Thread-safe. */
+public record CallSupport(
+        Supplier<DistributedTransactionManager> manager,
+        Supplier<Optional<XaBranches>> xa,
+        BranchWatcher watcher,
+        StrictMode strict,
+        CallWarnings warnings) {}

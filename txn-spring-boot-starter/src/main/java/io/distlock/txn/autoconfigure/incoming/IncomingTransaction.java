@@ -1,0 +1,232 @@
+package io.distlock.txn.autoconfigure.incoming;
+
+import io.distlock.concurrent.Waits;
+import io.distlock.spring.EarlierCalls;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.Outcome;
+import io.distlock.txn.TransactionId;
+import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.autoconfigure.OutsideText;
+import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.autoconfigure.manager.CalledMethods;
+import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.SubordinateTransaction;
+import io.distlock.txn.engine.VotedBranch;
+import io.distlock.txn.remote.RemoteBranch;
+import io.distlock.txn.remote.RemoteCallException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The transaction of one incoming call. It runs the handler, votes, and leaves the after-callbacks to its {@link CallCompletion}. For Spring
+ * it is an ordinary transaction, whose commit prepares it. The methods of {@link AdoptingTransaction} are thread-safe.
+ */
+final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
+
+    private static final Logger log = LoggerFactory.getLogger(IncomingTransaction.class);
+    private static final int REDIRECTION = 300;
+    private static final int SERVER_ERROR = 500;
+
+    private final RunningEngine engine;
+    private final RemoteBranch branch;
+    private final SubordinateTransaction delegate;
+    private final CallSupport support;
+    private final CallCompletion callbacks;
+    private final OutermostMethod methods;
+
+    private volatile @Nullable String answer;
+
+    /** To be created on the thread of the call. */
+    IncomingTransaction(RunningEngine engine, RemoteBranch branch, CallSupport support) {
+        this.engine = engine;
+        this.branch = branch;
+        this.delegate = branch.subordinate();
+        this.support = support;
+        this.callbacks = new CallCompletion(delegate, engine.calls(), support.xa().get(), support.strict());
+        this.methods = new OutermostMethod(this, support.warnings());
+    }
+
+    IncomingBranches.Done run(IncomingBranches.Work work) {
+        DistributedTransactionManager manager = support.manager().get();
+        TransactionStatus status = manager.getTransaction(new ExistingTransactionDefinition(engine, this));
+        Optional<Throwable> failure = handle(work);
+        failure.ifPresent(branch::failed);
+        String vote = vote(manager, status);
+        callbacks.leave(support.watcher());
+        return new IncomingBranches.Done(vote, failure);
+    }
+
+    private Optional<Throwable> handle(IncomingBranches.Work work) {
+        Future<?> deadline = limit(remaining(), "The incoming call");
+        try {
+            TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
+            support.watcher().requireCapacity();
+            int status = work.run();
+            if (status >= SERVER_ERROR || (status >= REDIRECTION && !branch.isUntouched())) {
+                branch.failed(new RemoteCallException("The response has status " + status));
+            }
+            return Optional.empty();
+        } catch (Throwable e) {
+            return Optional.of(e);
+        } finally {
+            deadline.cancel(false);
+            TransactionSynchronizationManager.unbindResourceIfPossible(EarlierCalls.class);
+        }
+    }
+
+    /** Ends the transaction through Spring, which runs the before-callbacks and closes the sessions. */
+    private String vote(DistributedTransactionManager manager, TransactionStatus status) {
+        try {
+            methods.beforeVote();
+        } catch (RuntimeException e) {
+            setRollbackOnly(e);
+        }
+        try {
+            if (rollbackCause().isPresent()) {
+                manager.rollback(status);
+            } else {
+                manager.commit(status);
+            }
+        } catch (TransactionInDoubtException prepared) {
+            // Spring has no other way to end a transaction without reporting a commit to its listeners.
+            log.trace("Branch {} waits for the decision", branch());
+        } catch (RuntimeException e) {
+            log.warn("Branch of {} rolls back: {}", id(), OutsideText.of(e));
+        }
+        return Objects.requireNonNullElseGet(answer, this::finish);
+    }
+
+    private String finish() {
+        return Waits.join(branch.finish());
+    }
+
+    @Override
+    public BranchId branch() {
+        return delegate.branch();
+    }
+
+    @Override
+    public boolean isFirst() {
+        return branch.isFirst();
+    }
+
+    @Override
+    public Future<?> limit(Duration timeout, String method) {
+        return support.watcher().schedule(
+                () -> delegate.timeOut(new TransactionTimedOutException(
+                        "%s exceeded its timeout of %d ms".formatted(method, timeout.toMillis()))),
+                timeout);
+    }
+
+    @Override
+    public CalledMethods methods() {
+        return methods;
+    }
+
+    /** Prepares and votes. The outcome is in doubt then, unless the vote is no. */
+    @Override
+    public Outcome commit() {
+        if (delegate.rollbackCause().isEmpty()) {
+            callbacks.beforeVote();
+        }
+        answer = finish();
+        Outcome outcome = delegate.settledOutcome().orElseThrow();
+        if (outcome instanceof Outcome.InDoubt) {
+            callbacks.voted();
+        }
+        return outcome;
+    }
+
+    @Override
+    public Outcome rollback() {
+        if (delegate.rollbackCause().isEmpty()) {
+            delegate.setRollbackOnly(new TransactionRolledBackException("Its work was rolled back"));
+        }
+        return commit();
+    }
+
+    @Override
+    public TransactionId id() {
+        return delegate.id();
+    }
+
+    @Override
+    public TransactionOptions options() {
+        return delegate.options();
+    }
+
+    @Override
+    public Duration remaining() {
+        return delegate.remaining();
+    }
+
+    @Override
+    public BranchId enlist(String participant) {
+        return delegate.enlist(participant);
+    }
+
+    @Override
+    public BranchId enlistCall(String participant) {
+        return delegate.enlistCall(participant);
+    }
+
+    @Override
+    public void discarded(BranchId call, Throwable cause) {
+        delegate.discarded(call, cause);
+    }
+
+    @Override
+    public boolean spansServices() {
+        return delegate.spansServices();
+    }
+
+    @Override
+    public Optional<Outcome> settledOutcome() {
+        return delegate.settledOutcome();
+    }
+
+    @Override
+    public void prepared(BranchId of) {
+        delegate.prepared(of);
+    }
+
+    @Override
+    public void failed(BranchId of, Throwable cause) {
+        delegate.failed(of, cause);
+    }
+
+    @Override
+    public void answered(BranchId called, List<VotedBranch> votes) {
+        delegate.answered(called, votes);
+    }
+
+    @Override
+    public void setRollbackOnly(Throwable cause) {
+        delegate.setRollbackOnly(cause);
+    }
+
+    @Override
+    public Optional<Throwable> rollbackCause() {
+        return delegate.rollbackCause();
+    }
+
+    @Override
+    public CompletionStage<Outcome> completion() {
+        return delegate.completion();
+    }
+}

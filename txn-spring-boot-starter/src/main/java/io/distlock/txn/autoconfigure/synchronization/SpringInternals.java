@@ -1,0 +1,58 @@
+package io.distlock.txn.autoconfigure.synchronization;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.SpringVersion;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.ResourceHolderSynchronization;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.util.ReflectionUtils;
+
+/** Reads the members of Spring's synchronizations that have no public accessor. */
+public final class SpringInternals {
+
+    private static final @Nullable Field HOLDER =
+            ReflectionUtils.findField(ResourceHolderSynchronization.class, "resourceHolder");
+    private static final @Nullable Method OWNS_HOLDER =
+            ReflectionUtils.findMethod(ResourceHolderSynchronization.class, "shouldUnbindAtCompletion");
+
+    private SpringInternals() {}
+
+    /** Fails if this version of Spring lacks a member. Call it at startup, so that no request is the first to notice. */
+    public static void verify() {
+        if (HOLDER == null || OWNS_HOLDER == null) {
+            throw new IllegalStateException(
+                    "This version of distlock does not support Spring Framework %s. Upgrade distlock"
+                            .formatted(SpringVersion.getVersion()));
+        }
+    }
+
+    /** The resource holder of a {@link ResourceHolderSynchronization}. */
+    public static Object holderOf(TransactionSynchronization synchronization) {
+        Field field = Objects.requireNonNull(HOLDER);
+        ReflectionUtils.makeAccessible(field);
+        return Objects.requireNonNull(ReflectionUtils.getField(field, synchronization));
+    }
+
+    /** Whether a {@link ResourceHolderSynchronization} bound its holder, and did not find it on the thread. */
+    public static boolean ownsHolder(TransactionSynchronization synchronization) {
+        Method method = Objects.requireNonNull(OWNS_HOLDER);
+        ReflectionUtils.makeAccessible(method);
+        return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(method, synchronization));
+    }
+
+    /** The event listener that a synchronization runs, if any. */
+    public static Optional<TransactionalApplicationListener<?>> listenerOf(TransactionSynchronization synchronization) {
+        Field field =
+                ReflectionUtils.findField(synchronization.getClass(), null, TransactionalApplicationListener.class);
+        return field != null
+                        && field.trySetAccessible()
+                        && ReflectionUtils.getField(field, synchronization)
+                                instanceof TransactionalApplicationListener<?> listener
+                ? Optional.of(listener)
+                : Optional.empty();
+    }
+}
