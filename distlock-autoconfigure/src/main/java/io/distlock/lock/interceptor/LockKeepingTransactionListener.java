@@ -73,7 +73,14 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
         }
     }
 
-    private record Completion(List<AnnotatedLock> locks) implements TransactionSynchronization, IsolationGuard {
+    /** Compared by identity: a distributed transaction holds one for each local transaction, and Spring drops equal ones. */
+    private static final class Completion implements TransactionSynchronization, IsolationGuard {
+
+        private final List<AnnotatedLock> locks;
+
+        Completion(List<AnnotatedLock> locks) {
+            this.locks = locks;
+        }
 
         @Override
         public void afterCompletion(int status) {

@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor;
 import io.distlock.lock.interceptor.call.LateWrites;
 import io.distlock.lock.interceptor.optimistic.OptimisticAttempt;
 import io.distlock.lock.interceptor.optimistic.OptimisticAttempts;
+import io.distlock.spring.DeferredCommit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -32,7 +33,7 @@ public final class OptimisticTransactionListener implements TransactionExecution
      */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        if (!transaction.isRollbackOnly() && attempts.areUnderWay()) {
+        if (!DeferredCommit.isDeferred(transaction) && !transaction.isRollbackOnly() && attempts.areUnderWay()) {
             LateWrites.flush(transaction);
             attempts.forEach(attempt -> attempt.beforeCommit(transaction.isReadOnly()));
             attempts.forEach(OptimisticAttempt::requireMarkValid); // another one may have taken long
@@ -42,12 +43,16 @@ public final class OptimisticTransactionListener implements TransactionExecution
     /** A commit that failed here may still take effect: its resources stay marked until the lease is over. */
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
+        if (!DeferredCommit.isDeferred(transaction)) {
         attempts.forEach(commitFailure == null ? OptimisticAttempt::afterCommit : OptimisticAttempt::outcomeUnknown);
+        }
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
+        if (!DeferredCommit.isDeferred(transaction)) {
         attempts.forEach(
                 rollbackFailure == null ? OptimisticAttempt::afterRollback : OptimisticAttempt::outcomeUnknown);
+        }
     }
 }

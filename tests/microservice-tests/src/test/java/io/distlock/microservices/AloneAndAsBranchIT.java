@@ -4,145 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distlock.devservers.DatabaseServer;
-import io.distlock.devservers.DatabaseUrl;
-import io.distlock.lock.LockHandle;
-import io.distlock.lock.LockManager;
-import io.distlock.lock.LockRequest;
-import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionRolledBackException;
-import io.distlock.txn.autoconfigure.http.TargetAddresses;
-import java.io.IOException;
-import java.net.URI;
-import java.sql.Connection;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Import;
-import org.springframework.http.client.ClientHttpRequestFactory;
-import org.springframework.http.client.JdkClientHttpRequestFactory;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.util.Assert;
 import org.springframework.web.client.HttpServerErrorException;
-import org.springframework.web.client.RestClient;
 
-/** A handler that is correct when called alone is correct as a branch: the same rows, events, messages and warnings. */
-@Tag("database")
-@ExtendWith(OutputCaptureExtension.class)
-class AloneAndAsBranchIT {
+/** Runs the handlers under JTA, which cannot treat all of them as it does when they are called alone. */
+class AloneAndAsBranchIT extends AloneAndAsBranchContract {
 
-    private static Cluster cluster;
-    private static ConfigurableApplicationContext working;
-    private static ConfigurableApplicationContext other;
     private static ConfigurableApplicationContext tccOnly;
-    private static ConfigurableApplicationContext routed;
-    private static ConfigurableApplicationContext order;
-    private static RestClient client;
-    private static volatile URI calls;
-    private static volatile URI phaseTwo;
 
     @BeforeAll
-    static void start() {
-        cluster = new Cluster();
-        cluster.jdbc("stock")
-                .sql("CREATE TABLE item (sku VARCHAR(40) PRIMARY KEY, free INT CHECK (free >= 0))")
-                .update();
-        working = cluster.start("stock", StockService.class, "spring.jpa.open-in-view=false", "distlock.strict=true");
-        other = cluster.start("stock", StockService.class, "spring.jpa.open-in-view=true");
+    static void startWithJta() {
+        start();
         tccOnly = cluster.start(
                 "stock",
                 StockService.class,
                 "spring.jpa.open-in-view=true",
                 "distlock.strict=true",
                 "distlock.txn.xa.enabled=false");
-        routed = cluster.start(
-                "stock",
-                RoutedStockService.class,
-                "spring.jpa.open-in-view=false",
-                "distlock.strict=true",
-                "fallback.url=" + cluster.url("fallback"),
-                "distlock.jdbc.data-source=tenant",
-                "distlock.txn.log.jdbc.data-source=tenant");
-        order = cluster.start(
-                "order", OrderService.class, "distlock.txn.http.targets.stock.url=" + Cluster.address(working));
-        ClientHttpRequestFactory http = new JdkClientHttpRequestFactory();
-        client = order.getBean(RestClient.Builder.class)
-                .baseUrl(Cluster.address(working))
-                .requestFactory((uri, method) ->
-                        http.createRequest(calls.resolve(uri.getRawPath() + "?" + uri.getRawQuery()), method))
-                .build();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
-    @BeforeEach
-    void requestsReachTheWorkingInstance() {
-        sendRequestsTo(working);
-    }
-
-    @AfterEach
-    void nothingRemains() {
-        cluster.awaitNothingPrepared();
-        Cluster.eventually(() -> assertThat(cluster.jdbc("stock")
-                        .sql("SELECT branch FROM distlock_txn_branch WHERE branch = '0'")
-                        .query()
-                        .listOfRows())
-                .isEmpty());
-    }
-
-    /** MariaDB lets another instance finish an XA branch only after ten seconds, so one handler suffices there. */
-    static Stream<Arguments> cases() {
-        return Stream.of("jdbc", "jpa", "mybatis", "tcc", "tcc-jdbc", "tcc-jpa", "no-database")
-                .flatMap(handler -> Stream.of(true, false).flatMap(commit -> Stream.of(false, true)
-                        .filter(elsewhere -> !elsewhere || detachesBranches() || handler.equals("mybatis"))
-                        .map(elsewhere -> Arguments.of(handler, commit, elsewhere))));
-    }
-
-    @ParameterizedTest
-    @MethodSource("cases")
-    void sameEffects(String handler, boolean commit, boolean phaseTwoElsewhere, CapturedOutput output) {
-        phaseTwo = Cluster.address(phaseTwoElsewhere ? other : working);
-
-        assertSameEffects(handler, commit, output);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"jdbc", "jpa", "mybatis", "load-then-take", "tcc-jpa"})
-    void sameEffectsWithOpenInView(String handler, CapturedOutput output) {
-        sendRequestsTo(other);
-
-        assertSameEffects(handler, true, output);
-        assertSameEffects(handler, false, output);
     }
 
     @ParameterizedTest
@@ -152,102 +37,6 @@ class AloneAndAsBranchIT {
 
         assertSameEffects(handler, true, output);
         assertSameEffects(handler, false, output);
-    }
-
-    /** The instance warns once, so no other test may register a callback there. */
-    @Test
-    void sameEffectsBehindARouterAfterOneWarningAboutCallbacks(CapturedOutput output) throws Exception {
-        sendRequestsTo(routed);
-        String sku = item();
-
-        Cluster.inTransaction(order, () -> call("jdbc", sku));
-
-        assertThat(output).containsPattern("WARN.*has transaction callbacks.*select the route there");
-        for (String handler : List.of("jdbc", "jpa", "mybatis")) {
-            assertSameEffects(handler, true, output);
-            assertSameEffects(handler, false, output);
-        }
-    }
-
-    @Test
-    void tryBehindARouterIsRejectedWithTheRemedy(CapturedOutput output) {
-        sendRequestsTo(routed);
-        String sku = item();
-
-        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("tcc-jdbc", sku)))
-                .isInstanceOf(HttpServerErrorException.class);
-
-        assertThat(output).contains("cannot work in another database", "DatabaseRouting");
-        assertThat(free(sku)).isEqualTo(100);
-    }
-
-    private static void assertSameEffects(String handler, boolean commit, CapturedOutput output) {
-        String alone = item();
-        String branch = item();
-        client.post()
-                .uri("/{handler}?sku={sku}&fail={fail}", handler, alone, !commit)
-                .exchange((request, response) -> response.getStatusCode());
-        int logged = output.length();
-
-        Throwable failure = catchThrowable(() -> Cluster.inTransaction(order, () -> {
-            call(handler, branch);
-            assertThat(effects(branch)).isEmpty();
-            Assert.state(commit, "order failed");
-        }));
-
-        assertThat(failure == null ? "" : failure.getMessage()).isEqualTo(commit ? "" : "order failed");
-        assertThat(effects(alone)).isEqualTo(commit ? List.of("message", "committed") : List.of("rolled back"));
-        Cluster.eventually(() -> assertThat(effects(branch)).isEqualTo(effects(alone)));
-        int expected = commit && !handler.equals("no-database") ? 99 : 100;
-        Cluster.eventually(() -> assertThat(free(branch)).isEqualTo(free(alone)).isEqualTo(expected));
-        assertThat(output.getAll()
-                        .substring(logged)
-                        .lines()
-                        .filter(line -> line.matches(".*(WARN|ERROR).*(exec|callback)-\\d+].*")))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"preview-then-take", "take-then-preview", "serializable"})
-    void sameAttributes(String handler, CapturedOutput output) throws Exception {
-        String alone = item();
-        String branch = item();
-
-        call(handler, alone);
-        Cluster.inTransaction(order, () -> call(handler, branch));
-
-        cluster.awaitNothingPrepared();
-        assertThat(free(branch)).isEqualTo(free(alone)).isEqualTo(99);
-        assertThat(effects(branch)).isEqualTo(effects(alone));
-        assertThat(output).doesNotContain("HibernateException", "afterCompletion threw", "synchronization failed");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "take-then-mask, plain",
-        "take-then-mask, open-in-view",
-        "read-then-lock, plain",
-        "read-twice, plain",
-        "batch-then-take, plain",
-        "look-up-then-route, routed"
-    })
-    void eachMethodHasItsOwnSessions(String handler, String instance) throws Exception {
-        sendRequestsTo(Map.of("plain", working, "open-in-view", other, "routed", routed)
-                .get(instance));
-        String alone = item();
-        String branch = item();
-
-        call(handler, alone);
-        Cluster.inTransaction(order, () -> call(handler, branch));
-
-        cluster.awaitNothingPrepared();
-        assertThat(free(branch)).isEqualTo(free(alone)).isEqualTo(99);
-        assertThat(effects(branch)).isEqualTo(effects(alone));
-    }
-
-    @Test
-    void tccParticipantsStartBesideXaWithoutAWarning(CapturedOutput output) {
-        assertThat(output).doesNotContain("Participants cannot work yet");
     }
 
     @Test
@@ -290,17 +79,6 @@ class AloneAndAsBranchIT {
     }
 
     @Test
-    void separateTransactionThatWaitsForItsCallFailsAndIsNamed(CapturedOutput output) {
-        String sku = item();
-
-        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("take-then-take-separately", sku)))
-                .isInstanceOf(HttpServerErrorException.class);
-
-        assertThat(output).containsPattern("WARN.*Steps.separately runs outside the transaction of an incoming call");
-        assertThat(free(sku)).isEqualTo(100);
-    }
-
-    @Test
     void nestedPropagationIsRejectedWithTheRemedy(CapturedOutput output) {
         String sku = item();
 
@@ -308,45 +86,6 @@ class AloneAndAsBranchIT {
                 .isInstanceOf(HttpServerErrorException.class);
 
         assertThat(output).containsPattern("SequenceHandlers.nested declares propagation NESTED.*Use REQUIRED");
-    }
-
-    @Test
-    void isolationThatComesTooLateIsReported(CapturedOutput output) throws Exception {
-        sendRequestsTo(other);
-        String sku = item();
-
-        Cluster.inTransaction(order, () -> call("take-then-serializable", sku));
-
-        cluster.awaitNothingPrepared();
-        assertThat(free(sku)).isEqualTo(99);
-        assertThat(output).containsPattern("WARN.*Queries.audit does not get its isolation level.*Declare the level");
-    }
-
-    @Test
-    void strictModeRejectsIsolationThatComesTooLate(CapturedOutput output) {
-        String sku = item();
-
-        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("take-then-serializable", sku)))
-                .isInstanceOf(HttpServerErrorException.class);
-
-        assertThat(free(sku)).isEqualTo(100);
-        assertThat(output).contains("Queries.audit does not get its isolation level");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void transactionAwareCacheFollowsTheOutcome(boolean commit) {
-        String sku = item();
-
-        Throwable failure = catchThrowable(() -> Cluster.inTransaction(order, () -> {
-            call("cache", sku);
-            assertThat(effects(sku)).isEmpty();
-            Assert.state(commit, "order failed");
-        }));
-
-        assertThat(failure == null ? "" : failure.getMessage()).isEqualTo(commit ? "" : "order failed");
-        Cluster.eventually(() ->
-                assertThat(effects(sku)).isEqualTo(commit ? List.of("cached", "committed") : List.of("rolled back")));
     }
 
     @Test
@@ -360,95 +99,6 @@ class AloneAndAsBranchIT {
     }
 
     @Test
-    void methodTimeoutAbortsABlockedStatement() throws Exception {
-        String sku = item();
-        try (Connection blocker = DatabaseUrl.dataSource(cluster.url("stock")).getConnection();
-                Statement statement = blocker.createStatement()) {
-            blocker.setAutoCommit(false);
-            statement.executeUpdate("UPDATE item SET free = 1 WHERE sku = '%s'".formatted(sku));
-
-            assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("impatient", sku)))
-                    .isInstanceOf(HttpServerErrorException.class);
-        }
-
-        assertThat(free(sku)).isEqualTo(100);
-    }
-
-    @Test
-    void lockLosesNoUpdate() throws Exception {
-        phaseTwo = Cluster.address(detachesBranches() ? other : working);
-        String sku = item();
-        Callable<String> purchase = () -> {
-            Cluster.inTransaction(order, () -> call("locked", sku));
-            return sku;
-        };
-        ExecutorService buyers = Executors.newFixedThreadPool(4);
-        try {
-            for (Future<String> result : buyers.invokeAll(Collections.nCopies(40, purchase))) {
-                result.get();
-            }
-        } finally {
-            buyers.shutdownNow();
-        }
-
-        cluster.awaitNothingPrepared();
-        assertThat(free(sku)).isEqualTo(60);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"locked, false", "tcc, true", "released-after-method, true"})
-    void lockOutlastsTheVoteOnlyAroundXaWork(String handler, boolean isFree) throws Exception {
-        String sku = item();
-
-        Cluster.inTransaction(order, () -> {
-            call(handler, sku);
-            Optional<LockHandle> lock = other.getBean(LockManager.class)
-                    .tryAcquire(LockRequest.of("stock", sku).withWaitTime(Duration.ZERO));
-            lock.ifPresent(LockHandle::close);
-            assertThat(lock.isPresent()).isEqualTo(isFree);
-        });
-    }
-
-    @Test
-    void optimisticLockPublishesItsVersionWithTheOutcome() throws Exception {
-        String sku = item();
-
-        Cluster.inTransaction(order, () -> call("optimistic", sku));
-        Cluster.inTransaction(order, () -> call("optimistic", sku));
-
-        cluster.awaitNothingPrepared();
-        assertThat(free(sku)).isEqualTo(98);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"skipping, not reentrant across calls", "jdbc, the likely holder is an earlier call"})
-    void callThatWaitsForItsSiblingFailsAndNamesIt(String handler, String message, CapturedOutput output) {
-        String sku = item();
-
-        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> {
-                    call(handler, sku);
-                    call(handler, sku);
-                }))
-                .isInstanceOf(HttpServerErrorException.class);
-
-        assertThat(output).containsPattern(message).containsPattern("/1\\.\\d+\\.0\\.\\d+\\.1/stock:dataSource");
-        assertThat(free(sku)).isEqualTo(100);
-    }
-
-    @Test
-    void sixtyCallsFitInAPoolOfTenOrFailWithTheCause(CapturedOutput output) {
-        List<String> skus = Stream.generate(AloneAndAsBranchIT::item).limit(60).toList();
-
-        Throwable failure =
-                catchThrowable(() -> Cluster.inTransaction(order, () -> skus.forEach(sku -> call("jdbc", sku))));
-
-        cluster.awaitNothingPrepared();
-        assertThat(failure == null).as("%s", failure).isEqualTo(detachesBranches());
-        assertThat(skus).extracting(AloneAndAsBranchIT::free).containsOnly(detachesBranches() ? 99 : 100);
-        assertThat(output.getAll().contains("hold all 10 connections")).isEqualTo(!detachesBranches());
-    }
-
-    @Test
     void readOnlyCallsFitInAPoolOfTenOrFailWithTheCause(CapturedOutput output) {
         String sku = item();
 
@@ -458,95 +108,5 @@ class AloneAndAsBranchIT {
         assertThat(failure == null).as("%s", failure).isEqualTo(detachesBranches());
         assertThat(effects(sku)).hasSize(detachesBranches() ? 12 : 10);
         assertThat(output.getAll().contains("hold all 10 connections")).isEqualTo(!detachesBranches());
-    }
-
-    /** An instance warns once, so no other test may call this one twice in a transaction. */
-    @Test
-    void laterCallIsWarnedThatItCannotSeeItsSibling(CapturedOutput output) throws Exception {
-        sendRequestsTo(other);
-        String sku = item();
-
-        Cluster.inTransaction(order, () -> {
-            call("locked", sku);
-            assertThat(output).doesNotContain("calls this service more than once");
-            call("read", sku);
-        });
-
-        assertThat(effects(sku)).containsExactly("read 100");
-        assertThat(output).containsPattern("WARN.*calls this service more than once.*does not see the writes");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, Transaction", "true, Branch"})
-    void branchLimitNamesItsRemedy(boolean asBranch, String subject, CapturedOutput output) {
-        String sku = item();
-        Runnable request = () -> call("tcc-per-unit", sku);
-
-        assertThatThrownBy(asBranch ? () -> Cluster.inTransaction(order, request) : request::run)
-                .isInstanceOf(HttpServerErrorException.class);
-
-        assertThat(output).containsPattern(subject + " .* has 64 branches already.*pass a list to one call");
-        Cluster.eventually(() -> assertThat(free(sku)).isEqualTo(100));
-    }
-
-    @Test
-    void exceptionThatAHandlerTurnsIntoSuccessVotesNo() {
-        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("invalid", "none")))
-                .isInstanceOf(TransactionRolledBackException.class);
-    }
-
-    @Test
-    void commitAfterACheckedExceptionIsReported(CapturedOutput output) {
-        assertThatThrownBy(() -> order.getBean(Orders.class).place()).isInstanceOf(IOException.class);
-
-        assertThat(output).contains("threw java.io.IOException, and its distributed transaction committed");
-    }
-
-    private static boolean detachesBranches() {
-        return !"mariadb".equals(System.getProperty(DatabaseServer.KIND));
-    }
-
-    private static void sendRequestsTo(ConfigurableApplicationContext instance) {
-        calls = Cluster.address(instance);
-        phaseTwo = calls;
-    }
-
-    private static void call(String handler, String sku) {
-        client.post().uri("/{handler}?sku={sku}", handler, sku).retrieve().toBodilessEntity();
-    }
-
-    private static String item() {
-        String sku = UUID.randomUUID().toString();
-        other.getBean(JdbcClient.class)
-                .sql("INSERT INTO item VALUES (?, 100)")
-                .param(sku)
-                .update();
-        return sku;
-    }
-
-    private static int free(String sku) {
-        return other.getBean(StockService.Items.class).free(sku);
-    }
-
-    private static List<String> effects(String sku) {
-        return StockService.EFFECTS.getOrDefault(sku, List.of());
-    }
-
-    @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
-    @Import(Orders.class)
-    static class OrderService {
-
-        @Bean
-        TargetAddresses phaseTwoInstance() {
-            return (service, base) -> service.equals("stock") && phaseTwo != null ? phaseTwo : Cluster.address(working);
-        }
-    }
-
-    static class Orders {
-
-        @DistributedTransaction
-        public void place() throws IOException {
-            throw new IOException("printer is offline");
-        }
     }
 }

@@ -3,10 +3,13 @@ package io.distlock.microservices;
 import java.util.Map;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.annotation.Bean;
@@ -27,13 +30,13 @@ class RoutedStockService {
     }
 
     @Bean
-    DataSource tenant(XADataSourceWrapper wrapper, @Value("${spring.datasource.url}") String url) throws Exception {
-        return wrapper.wrapDataSource(xa(url));
+    DataSource tenant(ObjectProvider<XADataSourceWrapper> jta, @Value("${spring.datasource.url}") String url) throws Exception {
+        return pool(jta.getIfAvailable(), url);
     }
 
     @Bean
-    DataSource fallback(XADataSourceWrapper wrapper, @Value("${fallback.url}") String url) throws Exception {
-        return wrapper.wrapDataSource(xa(url));
+    DataSource fallback(ObjectProvider<XADataSourceWrapper> jta, @Value("${fallback.url}") String url) throws Exception {
+        return pool(jta.getIfAvailable(), url);
     }
 
     @Bean
@@ -47,6 +50,12 @@ class RoutedStockService {
         };
         router.setTargetDataSources(Map.of(true, tenant, false, fallback));
         return router;
+    }
+
+    private DataSource pool(@Nullable XADataSourceWrapper jta, String url) throws Exception {
+        return jta != null
+                ? jta.wrapDataSource(xa(url))
+                : DataSourceBuilder.create().url(url).username(user.isEmpty() ? null : user).build();
     }
 
     private XADataSource xa(String url) throws ClassNotFoundException {

@@ -1,5 +1,6 @@
 package io.distlock.microservices;
 
+import io.distlock.lock.DistributedLock;
 import io.distlock.microservices.StockService.Item;
 import io.distlock.microservices.StockService.Items;
 import jakarta.persistence.EntityManager;
@@ -10,6 +11,8 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.dao.DataAccessException;
+import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -17,6 +20,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.server.ResponseStatusException;
 
 /** Handlers without a transaction of their own, which run several transactional methods one after another. */
 @RestController
@@ -110,6 +114,44 @@ class SequenceHandlers {
         add(sku, -1);
     }
 
+    @PostMapping("/take-then-overdraw")
+    public void takeThenOverdraw(String sku) {
+        steps.write(() -> add(sku, -1));
+        overdraw(sku);
+    }
+
+    @PostMapping("/overdraw-then-take")
+    public void overdrawThenTake(String sku) {
+        overdraw(sku);
+        steps.write(() -> entities.find(Item.class, sku).free--);
+    }
+
+    @PostMapping("/not-found")
+    @Transactional
+    public void notFound(String sku) {
+        entities.find(Item.class, sku, LockModeType.PESSIMISTIC_WRITE);
+        throw new ResponseStatusException(HttpStatus.NOT_FOUND);
+    }
+
+    @PostMapping("/unavailable")
+    public void unavailable(String sku) {
+        throw new IllegalStateException("%d pieces are unavailable".formatted(items.free(sku)));
+    }
+
+    @PostMapping("/locked-without-transaction")
+    public void lockedWithoutTransaction(String sku) {
+        steps.locked(sku, () -> add(sku, -1));
+        steps.locked(sku, () -> add(sku, -1));
+    }
+
+    private void overdraw(String sku) {
+        try {
+            steps.write(() -> add(sku, -10) + add(sku, -1000));
+        } catch (DataAccessException e) {
+            StockService.note(sku, e.getClass().getSimpleName());
+        }
+    }
+
     private int add(String sku, int units) {
         return jdbc.sql("UPDATE item SET free = free + ? WHERE sku = ?")
                 .params(units, sku)
@@ -125,6 +167,11 @@ class SequenceHandlers {
 
         @Transactional
         public <T> T write(Supplier<T> work) {
+            return work.get();
+        }
+
+        @DistributedLock(name = "stock", key = "#sku")
+        public <T> T locked(String sku, Supplier<T> work) {
             return work.get();
         }
 

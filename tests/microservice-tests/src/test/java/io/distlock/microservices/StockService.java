@@ -139,7 +139,7 @@ class StockService {
 
         @Transactional(isolation = Isolation.SERIALIZABLE)
         public void audit(String sku) {
-            entities.find(Item.class, sku);
+            entities.refresh(entities.find(Item.class, sku));
         }
 
         public Item load(String sku) {

@@ -37,6 +37,7 @@ public final class DistributedTransactionAutoConfiguration {
             ObjectProvider<ParticipantSource> sources,
             ObjectProvider<TransactionListener> listeners,
             ObjectProvider<TransactionEngineCustomizer> customizers) {
+        IncompleteSettings.check(properties, environment);
         return new TransactionEngines(
                 new EngineAssembly(
                         new DecisionLogs(properties.log().type(), beans, factories),

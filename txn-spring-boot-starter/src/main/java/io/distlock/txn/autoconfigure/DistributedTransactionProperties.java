@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.txn.TransactionOptions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -11,13 +13,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings of distributed transactions. Immutable.
  *
  * @param enabled Whether to enable distributed transactions.
+ * @param services Names of the services that take part in transactions; use the same list everywhere. Enables remote calls,
+ *     the service log and joined connections, and rejects work that would not be atomic.
+ * @param secret Secret of at least 32 bytes that all services share. Prefix Base64 values with base64:.
  * @param timeout Default deadline for the commit decision.
  * @param advisorOrder Order of the advice for annotated methods.
  * @param maxOpen Maximum number of open transactions per process. Further transactions are rejected.
  * @param completionTimeout Maximum wait for phase-two acknowledgements. Completion then continues in the background.
  * @param doubtTimeout Maximum wait for an unknown outcome to be resolved.
  * @param lockWait Maximum wait for a row lock in a transaction that spans services. Each transaction gets a random limit
- *     between half and all of it.
+ *     between half and all of it. Defaults to 5 seconds if services are listed.
  * @param shutdownTimeout Grace period for open transactions at shutdown. Recovery completes the rest.
  * @param participants Settings of calls to participants.
  * @param local Settings of local transactions inside of distributed ones.
@@ -27,6 +32,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("distlock.txn")
 public record DistributedTransactionProperties(
         @DefaultValue("true") boolean enabled,
+        @DefaultValue List<String> services,
+        @Nullable String secret,
         @DefaultValue("30s") Duration timeout,
         @DefaultValue("" + DistributedTransactionProperties.DEFAULT_ADVISOR_ORDER) int advisorOrder,
         @DefaultValue("10000") int maxOpen,
@@ -42,7 +49,14 @@ public record DistributedTransactionProperties(
     /** After locks, before local transactions. */
     public static final int DEFAULT_ADVISOR_ORDER = Integer.MAX_VALUE - 50;
 
+    private static final Duration SERVICES_LOCK_WAIT = Duration.ofSeconds(5);
+
     public DistributedTransactionProperties {
+        services = ServiceList.names(services);
+        if (!services.isEmpty()) {
+            lockWait = Objects.requireNonNullElse(lockWait, SERVICES_LOCK_WAIT);
+            log = log.withDefaultScope(LogScope.SERVICE);
+        }
         TransactionOptions.of("any").withTimeout(timeout); // checks the range
         requirePositive("distlock.txn.max-open", maxOpen);
         if (lockWait != null
@@ -57,6 +71,13 @@ public record DistributedTransactionProperties(
                                     .formatted(timeout, recovery.patience())
                             + " earlier abort slow transactions");
         }
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return "DistributedTransactionProperties[enabled=%s, services=%s, timeout=%s, log=%s]"
+                .formatted(enabled, services, timeout, log);
     }
 
     /**
@@ -120,10 +141,11 @@ public record DistributedTransactionProperties(
      *
      * @param type Type of log, or the name of a DecisionLog bean. ZooKeeper where a connect string or CuratorFramework bean exists,
      *     else JDBC where there is a single DataSource.
-     * @param scope Whether all services share one log, or each keeps its own in its database.
+     * @param scope Whether all services share one log, or each keeps its own in its database. Defaults to service if
+     *     distlock.txn.services is set, and to shared otherwise.
      * @param memory Settings of the log in memory.
      */
-    public record Log(@Nullable String type, @DefaultValue("shared") LogScope scope, @DefaultValue Memory memory) {
+    public record Log(@Nullable String type, @Nullable LogScope scope, @DefaultValue Memory memory) {
 
         public Log {
             if (scope == LogScope.SERVICE) {
@@ -132,11 +154,20 @@ public record DistributedTransactionProperties(
                 } else if (!type.strip().equalsIgnoreCase("jdbc")
                         && !type.strip().equalsIgnoreCase("memory")) {
                     throw new TransactionConfigurationException(
-                            "distlock.txn.log.scope=service keeps the log in the service's database, but distlock.txn.log.type is '%s'"
+                            "distlock.txn.log.scope=service, the default with distlock.txn.services, keeps the log in the service's database, but distlock.txn.log.type is '%s'"
                                     .formatted(type),
                             "Remove distlock.txn.log.type, or set distlock.txn.log.scope=shared.");
                 }
             }
+        }
+
+        @Override
+        public LogScope scope() {
+            return Objects.requireNonNullElse(scope, LogScope.SHARED);
+        }
+
+        Log withDefaultScope(LogScope value) {
+            return scope == null ? new Log(type, value, memory) : this;
         }
     }
 

@@ -54,7 +54,7 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule onlyTheirOwnPackagesKnowTheBackEnds = noClasses()
             .that()
-            .resideOutsideOfPackages("..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..messaging..")
+            .resideOutsideOfPackages("..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..messaging..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

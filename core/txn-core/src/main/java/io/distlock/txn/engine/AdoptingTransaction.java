@@ -28,6 +28,9 @@ public interface AdoptingTransaction extends Transaction {
     /** Whether the transaction has called another service, or was begun by one. */
     boolean spansServices();
 
+    /** Counts the branches that are open or prepared, apart from a local transaction. */
+    int pendingBranches();
+
     /** The outcome, once all branches have ended except those that {@linkplain #enlistCall roll back in the background}. */
     Optional<Outcome> settledOutcome();
 

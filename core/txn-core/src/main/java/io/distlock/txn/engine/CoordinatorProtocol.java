@@ -170,6 +170,12 @@ final class CoordinatorProtocol {
         branch(call).unanswered = true;
     }
 
+    int pendingBranches() {
+        return (int) branches.values().stream()
+                .filter(branch -> branch.progress == Progress.OPEN || branch.progress == Progress.PREPARED)
+                .count();
+    }
+
     void enlistLocal() {
         requireActive();
         if (hasLocal) {

@@ -115,6 +115,13 @@ final class EngineTransaction implements AdoptingTransaction {
         return spansServices;
     }
 
+    @Override
+    public int pendingBranches() {
+        synchronized (protocol) {
+            return protocol.pendingBranches();
+        }
+    }
+
     private BranchId enlist(String participant, Consumer<BranchId> event) {
         if (!setup.calls().participants().contains(participant)) {
             throw new IllegalArgumentException("Transaction '%s' knows no participant '%s', only %s"

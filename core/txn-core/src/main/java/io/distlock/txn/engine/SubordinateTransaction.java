@@ -152,6 +152,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return true;
     }
 
+    @Override
+    public synchronized int pendingBranches() {
+        return in(Progress.OPEN).size() + in(Progress.PREPARED).size();
+    }
+
     /** The branches that this call opened and that have not ended. After a yes vote, they are prepared and in this service. */
     public synchronized List<BranchId> ownBranches() {
         return branches.keySet().stream()

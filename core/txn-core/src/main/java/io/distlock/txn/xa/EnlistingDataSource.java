@@ -80,7 +80,7 @@ public class EnlistingDataSource implements DataSource {
 
     private EnlistedConnection enlist(XaTransaction transaction) throws SQLException {
         Optional<JdbcDecisionLog> riding = riding(transaction);
-        EnlistedConnection enlisted = new EnlistedConnection(pool.getConnection(), evict, transaction);
+        BranchConnection enlisted = borrow(riding.isPresent());
         boolean done = false;
         boolean broken = true;
         try {
@@ -95,12 +95,11 @@ public class EnlistingDataSource implements DataSource {
                 enlisted.work().begin();
                 transaction.enlist(new RidingBranch(participant().name(), enlisted, riding.get()));
             } else {
-                enlisted.remember();
                 UnpooledXaDataSource.XaLink link = enlisted.connection().unwrap(UnpooledXaDataSource.XaLink.class);
                 transaction.enlist(new NamedXaResource(participant(), link.xaResource()), enlisted);
             }
             done = true;
-            return enlisted;
+            return new EnlistedConnection(enlisted, transaction);
         } catch (RollbackException e) {
             broken = false;
             throw refused(transaction, e);
@@ -113,8 +112,27 @@ public class EnlistingDataSource implements DataSource {
         }
     }
 
+    /** A driver changes the commit mode during an XA branch without the pool noticing, so that mode is restored here. */
+    private BranchConnection borrow(boolean isLocal) throws SQLException {
+        Connection connection = pool.getConnection();
+        try {
+            UnpooledXaDataSource.XaLink link = connection.unwrap(UnpooledXaDataSource.XaLink.class);
+            Connection physical = (Connection) link;
+            boolean autoCommit = physical.getAutoCommit();
+            return new BranchConnection(connection, link, evict, () -> {
+                if (!isLocal && physical.getAutoCommit() != autoCommit) {
+                    physical.setAutoCommit(autoCommit);
+                }
+            });
+        } catch (SQLException | RuntimeException e) {
+            evict.accept(connection);
+            connection.close();
+            throw e;
+        }
+    }
+
     private void checkLockWait(XaTransaction transaction, Connection connection) throws SQLException {
-        if (transaction.hasLockWaitAcrossServices()
+        if (transaction.lockWaits().isLimitedAcrossServices()
                 && checkedLockWait.compareAndSet(false, true)
                 && !ConnectionLockWait.isSupported(connection)) {
             log.warn(

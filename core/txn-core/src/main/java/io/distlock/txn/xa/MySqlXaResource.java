@@ -44,7 +44,7 @@ final class MySqlXaResource extends DelegatingXaResource {
                 || database.getDatabaseProductVersion().contains("MariaDB");
         return isMariaDb || !detachesOnPrepare(connection)
                 ? new MySqlXaResource(connection, driver, isMariaDb)
-                : new DetachingXaResource(connection, driver);
+                : new DetachingXaResource(connection);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import org.slf4j.Logger;
@@ -50,7 +51,8 @@ public final class OutcomeMarkers {
     private static final int ABANDONED_MAX = 1000;
     private static final int TIMEOUT_SECONDS = 5;
 
-    private final EnlistingDataSource dataSource;
+    private final XaParticipant participant;
+    private final Callable<Connection> connections;
     private final boolean createsTable;
 
     /** Qualified names, by the location of the calls that use them. */
@@ -58,14 +60,16 @@ public final class OutcomeMarkers {
 
     private final Set<String> cleanedTables = ConcurrentHashMap.newKeySet();
 
-    public OutcomeMarkers(EnlistingDataSource dataSource, boolean createsTable) {
-        this.dataSource = dataSource;
+    /** @param connections provides a connection in the participant's branch of the calling thread */
+    public OutcomeMarkers(XaParticipant participant, Callable<Connection> connections, boolean createsTable) {
+        this.participant = participant;
+        this.connections = connections;
         this.createsTable = createsTable;
     }
 
     /** Writes the marker of a call in this thread's transaction; empty if no table is available. */
     public Optional<Marker> write(BranchId call) throws Exception {
-        try (Connection connection = dataSource.getConnection()) {
+        try (Connection connection = connections.call()) {
             SqlDialect dialect = SqlDialect.of(connection);
             DatabaseLocation location = DatabaseLocation.of(connection, TABLE);
             String table = tables.get(location);
@@ -158,8 +162,7 @@ public final class OutcomeMarkers {
     }
 
     private <T> T inSession(SessionQuery<T> query) throws Exception {
-        return dataSource
-                .participant()
+        return participant
                 .sessions()
                 .inSession(session -> query.run(((XaSource.JdbcSession) session).connection()));
     }

@@ -32,6 +32,10 @@ final class PostgresListing extends DelegatingXaResource {
 
     @Override
     public Xid[] recover(int flag) throws XAException {
+        return list(connection);
+    }
+
+    static Xid[] list(Connection connection) throws XAException {
         List<Xid> listed = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(QUERY)) {
@@ -61,39 +65,19 @@ final class PostgresListing extends DelegatingXaResource {
     }
 
     /** A prepared branch, with its age by the clock of the database. Immutable. */
-    static final class Listed implements Xid {
+    static final class Listed extends ListedXid {
 
         private final String name;
-        private final int format;
-        private final byte[] transaction;
-        private final byte[] qualifier;
         private final Duration age;
 
         private Listed(String name, int format, byte[] transaction, byte[] qualifier, Duration age) {
+            super(format, transaction, qualifier);
             this.name = name;
-            this.format = format;
-            this.transaction = transaction;
-            this.qualifier = qualifier;
             this.age = age;
         }
 
         Duration age() {
             return age;
-        }
-
-        @Override
-        public int getFormatId() {
-            return format;
-        }
-
-        @Override
-        public byte[] getGlobalTransactionId() {
-            return transaction.clone();
-        }
-
-        @Override
-        public byte[] getBranchQualifier() {
-            return qualifier.clone();
         }
 
         @Override

@@ -6,7 +6,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Base64;
 import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Work that is suspended or ended may go on in the same session. As thread-safe as the connection.
  */
-final class PostgresXaResource implements XAResource {
+final class PostgresXaResource extends SqlXaResource {
 
     private static final Logger log = LoggerFactory.getLogger(PostgresXaResource.class);
     private static final String NO_SUCH_BRANCH = "42704";
@@ -35,19 +34,14 @@ final class PostgresXaResource implements XAResource {
     private final PostgresSession session;
     private final SessionWork work;
     private final Connection connection;
-    private final XAResource driver;
     private @Nullable Xid branch;
     private boolean working;
 
-    /**
-     * @param work in the same session
-     * @param driver the driver's resource of the same connection
-     */
-    PostgresXaResource(PostgresSession session, SessionWork work, XAResource driver) {
+    /** @param work in the same session */
+    PostgresXaResource(PostgresSession session, SessionWork work) {
         this.session = session;
         this.work = work;
         this.connection = session.connection();
-        this.driver = driver;
     }
 
     // -- work
@@ -221,31 +215,8 @@ final class PostgresXaResource implements XAResource {
         }
     }
 
-    // -- the driver's
-
     @Override
     public Xid[] recover(int flag) throws XAException {
-        return driver.recover(flag);
-    }
-
-    @Override
-    public void forget(Xid xid) throws XAException {
-        driver.forget(xid);
-    }
-
-    @Override
-    public int getTransactionTimeout() throws XAException {
-        return driver.getTransactionTimeout();
-    }
-
-    @Override
-    public boolean setTransactionTimeout(int seconds) throws XAException {
-        return driver.setTransactionTimeout(seconds);
-    }
-
-    /** A branch belongs to one session until it is prepared. */
-    @Override
-    public boolean isSameRM(XAResource other) {
-        return other == this;
+        return PostgresListing.list(connection);
     }
 }

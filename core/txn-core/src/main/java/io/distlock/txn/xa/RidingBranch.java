@@ -19,10 +19,10 @@ final class RidingBranch implements LocalBranch {
     private static final Logger log = LoggerFactory.getLogger(RidingBranch.class);
 
     private final String name;
-    private final EnlistedConnection enlisted;
+    private final BranchConnection enlisted;
     private final JdbcDecisionLog decisions;
 
-    RidingBranch(String name, EnlistedConnection enlisted, JdbcDecisionLog decisions) {
+    RidingBranch(String name, BranchConnection enlisted, JdbcDecisionLog decisions) {
         this.name = name;
         this.enlisted = enlisted;
         this.decisions = decisions;

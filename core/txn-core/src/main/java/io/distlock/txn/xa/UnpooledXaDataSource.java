@@ -1,8 +1,6 @@
 package io.distlock.txn.xa;
 
 import java.io.PrintWriter;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,7 +11,6 @@ import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the connections of an {@link XADataSource} out as plain ones that know their {@link XAResource}, so that any pool of plain
@@ -46,7 +43,7 @@ public final class UnpooledXaDataSource implements DataSource {
         }
         Optional<PostgresSession> postgres = PostgresSession.of(connection);
         return postgres.isPresent()
-                ? new PostgresXaResource(postgres.get(), work, driver)
+                ? new PostgresXaResource(postgres.get(), work)
                 : MySqlXaResource.wrapIfNeeded(connection, driver);
     }
 
@@ -86,22 +83,13 @@ public final class UnpooledXaDataSource implements DataSource {
                         case "toString" -> connection.toString();
                         case "createStatement", "prepareStatement", "prepareCall" -> {
                             work.requireOpen();
-                            yield call(connection, method, arguments);
+                            yield Invocations.forward(connection, method, arguments);
                         }
-                        default -> call(connection, method, arguments);
+                        default -> Invocations.forward(connection, method, arguments);
                     });
         } catch (SQLException | RuntimeException e) {
             physical.close();
             throw e;
-        }
-    }
-
-    private static @Nullable Object call(Connection connection, Method method, @Nullable Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(connection, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause() == null ? e : e.getCause();
         }
     }
 

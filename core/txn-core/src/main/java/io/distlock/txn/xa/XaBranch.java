@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.spi.Vote;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -135,6 +136,24 @@ final class XaBranch {
                 }
             }
             return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Rolls back the work of a branch with one session, and begins again under the same XID. */
+    void restart(BranchConnection.Restore between) throws XAException, SQLException {
+        lock.lock();
+        try {
+            requireWorking();
+            try {
+                main().end(xid, XAResource.TMSUCCESS);
+            } catch (XAException e) {
+                log.debug("End of work in {} returned {}", id, XaError.name(e.errorCode)); // as after a deadlock
+            }
+            main().rollback(xid);
+            between.run();
+            main().start(xid, XAResource.TMNOFLAGS);
         } finally {
             lock.unlock();
         }

@@ -109,9 +109,14 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
 
     /** Opens a branch and begins its work in the session. */
     XaBranch open(Transaction transaction, XAResource resource, XaBranch.Release release) throws XAException {
+        return open(
+                transaction, resource, release, options.releasedAtPrepare() || resource instanceof DetachingXaResource);
+    }
+
+    XaBranch open(Transaction transaction, XAResource resource, XaBranch.Release release, boolean releasedAtPrepare)
+            throws XAException {
         BranchId id = transaction.enlist(name);
-        XaBranch branch =
-                new XaBranch(id, transaction, options.releasedAtPrepare() || resource instanceof DetachingXaResource);
+        XaBranch branch = new XaBranch(id, transaction, releasedAtPrepare);
         try {
             branch.start(resource, release);
         } catch (XAException | RuntimeException e) {

@@ -16,7 +16,6 @@ import jakarta.transaction.SystemException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -36,19 +34,19 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
 
     private final Transaction transaction;
     private final TransactionContext context;
+    private final LockWaits lockWaits;
     private final SynchronizationList synchronizations = new SynchronizationList();
     private final Map<Object, Object> resources = new ConcurrentHashMap<>();
     private final ReentrantLock work = new ReentrantLock();
     private final List<XaBranch> branches = new ArrayList<>(); // guarded by the lock
     private volatile int status = Status.STATUS_ACTIVE;
     private volatile @Nullable Integer isolation;
-    private volatile @Nullable Duration lockWait;
-    private volatile @Nullable Duration lockWaitAcrossServices;
     private volatile TransactionContext.@Nullable Suspended suspended;
 
     XaTransaction(Transaction transaction, TransactionContext context) {
         this.transaction = transaction;
         this.context = context;
+        this.lockWaits = new LockWaits(transaction);
     }
 
     /** The engine's. */
@@ -148,28 +146,16 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
 
     /** Limits the row lock waits of statements that are created from now on through an {@link EnlistingDataSource}. */
     public void limitLockWaits(Duration limit) {
-        lockWait = limit;
+        lockWaits.limit(limit);
     }
 
     /** As {@link #limitLockWaits}, but only once the transaction spans services. The shorter of both limits applies. */
     public void limitLockWaitsAcrossServices(Duration limit) {
-        lockWaitAcrossServices = limit;
+        lockWaits.limitAcrossServices(limit);
     }
 
-    boolean hasLockWaitAcrossServices() {
-        return lockWaitAcrossServices != null;
-    }
-
-    boolean mayLimitLockWaits() {
-        return lockWait != null || hasLockWaitAcrossServices();
-    }
-
-    /** The limit that applies now. */
-    Optional<Duration> lockWait() {
-        boolean spansServices = transaction instanceof AdoptingTransaction adopting && adopting.spansServices();
-        return Stream.concat(
-                        Stream.ofNullable(lockWait), Stream.ofNullable(spansServices ? lockWaitAcrossServices : null))
-                .min(Comparator.naturalOrder());
+    LockWaits lockWaits() {
+        return lockWaits;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.operation.ReturnKind;
+import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
 import io.distlock.spring.settings.StrictMode;
@@ -95,8 +96,7 @@ public final class SpringAfterTransaction implements AfterTransaction {
 
     @Override
     public boolean isActive() {
-        return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive();
+        return DeferredCommit.isTransactionActive();
     }
 
     @Override
@@ -156,13 +156,13 @@ public final class SpringAfterTransaction implements AfterTransaction {
 
         /** That of the active transaction. A lock that is taken while the transaction completes gets another one. */
         static LocksOfTransaction current() {
-            for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            for (TransactionSynchronization each : DeferredCommit.activeSynchronizations()) {
                 if (each instanceof LocksOfTransaction present && !present.endsLater) {
                     return present;
                 }
             }
             LocksOfTransaction first = new LocksOfTransaction();
-            TransactionSynchronizationManager.registerSynchronization(first);
+            DeferredCommit.register(first);
             return first;
         }
 

@@ -1,13 +1,13 @@
 package io.distlock.lock.interceptor.optimistic;
 
 import io.distlock.lock.interceptor.call.SpringAfterTransaction;
+import io.distlock.spring.DeferredCommit;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Follows the transactions that Spring binds to threads. Thread-safe. */
 final class SpringOptimisticTransactions implements OptimisticTransactions {
@@ -16,8 +16,7 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
 
     @Override
     public boolean isJoinedBy(MethodInvocation invocation) {
-        return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive()
+        return DeferredCommit.isTransactionActive()
                 && SpringAfterTransaction.propagations(invocation)
                         .noneMatch(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW);
     }
@@ -36,7 +35,7 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
 
     @Override
     public void bind(OptimisticCallInTransaction call) {
-        TransactionSynchronizationManager.registerSynchronization(new Attempt(call));
+        DeferredCommit.register(new Attempt(call));
     }
 
     private record Attempt(OptimisticCallInTransaction call) implements TransactionSynchronization, AutoCloseable {

@@ -60,6 +60,10 @@ final class DataSourceInspection {
         return targets > 1 ? DataSourceKind.ROUTING : Collections.max(found);
     }
 
+    boolean hasVisited(Class<?> type) {
+        return visited.stream().anyMatch(type::isInstance);
+    }
+
     private void visit(DataSource dataSource) {
         if (!visited.add(dataSource)) {
             return;
@@ -95,7 +99,9 @@ final class DataSourceInspection {
             found.add(DataSourceKind.REPLACEABLE);
             return;
         }
-        found.add(DataSourceKind.UNKNOWN); // advice can route
+        if (!(proxy instanceof TransparentDataSource)) {
+            found.add(DataSourceKind.UNKNOWN); // advice can route
+        }
         try {
             if (proxy.getTargetSource().getTarget() instanceof DataSource target) {
                 visit(target);

@@ -26,6 +26,13 @@ public enum DataSourceKind {
         return new DataSourceInspection().inspect(dataSource);
     }
 
+    /** Whether a {@link TransparentDataSource} is among the data sources behind this one. Opens no connection. */
+    public static boolean leadsToTransparentProxy(DataSource dataSource) {
+        DataSourceInspection inspection = new DataSourceInspection();
+        inspection.inspect(dataSource);
+        return inspection.hasVisited(TransparentDataSource.class);
+    }
+
     /** Whether the data source is known to be able to connect to different databases. */
     public boolean isVariable() {
         return this == REPLACEABLE || this == ROUTING;

@@ -18,10 +18,24 @@ public final class StrictMode {
     private static final int REMEMBERED_MAX = 10_000;
 
     private final boolean enabled;
+    private final String reason;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     public StrictMode(boolean enabled) {
+        this(enabled, "%s is true".formatted(PROPERTY));
+    }
+
+    private StrictMode(boolean enabled, String reason) {
         this.enabled = enabled;
+        this.reason = reason;
+    }
+
+    /** Strict because another property is set, unless {@code distlock.strict} decides otherwise. */
+    public static StrictMode impliedBy(String property, Environment environment) {
+        return BooleanProperty.read(environment, PROPERTY)
+                .map(StrictMode::new)
+                .orElseGet(() -> new StrictMode(
+                        true, "%s is set; %s=false logs a warning instead".formatted(property, PROPERTY)));
     }
 
     public static StrictMode of(Environment environment) {
@@ -42,7 +56,7 @@ public final class StrictMode {
     public void report(Log logger, String problem, String remedy) {
         if (enabled) {
             throw new ConfigurationException(
-                    "%s %s (Rejected because %s is true.)".formatted(problem, remedy, PROPERTY), remedy);
+                    "%s %s (Rejected because %s.)".formatted(problem, remedy, reason), remedy);
         }
         if (reported.size() >= REMEMBERED_MAX) {
             reported.clear();

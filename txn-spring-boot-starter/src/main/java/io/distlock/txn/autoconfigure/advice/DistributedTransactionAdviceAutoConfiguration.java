@@ -4,6 +4,7 @@ import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionAdvisor;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionValidator;
@@ -12,6 +13,7 @@ import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.Set;
@@ -49,9 +51,10 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             TransactionEngines engines,
             DistributedTransactionProperties properties,
             ObjectProvider<TransactionExecutionListener> listeners,
+            ObjectProvider<JoinedConnections.Factory> connections,
             Environment environment) {
         DistributedTransactionManager manager =
-                new DistributedTransactionManager(engines, properties.timeout(), StrictMode.of(environment));
+                new DistributedTransactionManager(engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
         listeners.orderedStream().forEach(manager::addListener);
         return new SpringTransactionCoordinator(engines, manager);
     }
@@ -96,7 +99,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<DecisionCarrier> carriers,
             ObjectProvider<DistributedTransactionProperties> properties) {
         boolean enabled =
-                BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true);
+                BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true) && !ServiceList.joinConnections(environment);
         Set<String> excluded = Binder.get(environment)
                 .bind("distlock.txn.local.excluded-managers", Bindable.setOf(String.class))
                 .orElse(Set.of());

@@ -90,7 +90,7 @@ public final class BranchCall implements OutgoingBranch {
             fail(
                     answers,
                     ("returned %d without a vote: it rejected the transaction (its log has the reason), or it does not have"
-                                    + " distlock.txn.http.enabled=true")
+                                    + " distlock.txn.services or distlock.txn.http.enabled=true")
                             .formatted(status));
         } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {
             // its vote would doom the transaction, whose owner has said that it may live without

@@ -1,10 +1,9 @@
 package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.jdbc.DataSourceKind;
-import io.distlock.spring.settings.ConditionalOnSwitch;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.BranchWatcher;
@@ -38,19 +37,20 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Auto-configuration of transactions across services: what is common to all clients and servers. Only where it is switched on. */
 @AutoConfiguration(after = DistributedTransactionAdviceAutoConfiguration.class)
-@ConditionalOnSwitch("distlock.txn.http.enabled")
+@Conditional(OnRemoteBranchesCondition.class)
 @ConditionalOnBean(TransactionEngines.class)
 @EnableConfigurationProperties(HttpBranchProperties.class)
 public final class HttpBranchAutoConfiguration {
 
     @Bean
-    HttpBranchSettings httpBranchSettings(HttpBranchProperties properties, Environment environment) {
-        return HttpBranchSettings.of(properties, environment.getProperty("spring.application.name"));
+    HttpBranchSettings httpBranchSettings(HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
+        return HttpBranchSettings.of(properties.including(common), environment.getProperty("spring.application.name"));
     }
 
     @Bean
@@ -128,8 +128,8 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
-    PropagationPolicy httpBranchPropagationPolicy(HttpBranchProperties properties, Environment environment) {
-        return new PropagationPolicy(properties, StrictMode.of(environment));
+    PropagationPolicy httpBranchPropagationPolicy(HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
+        return new PropagationPolicy(properties.including(common), ServiceList.atomicity(environment));
     }
 
     @Bean
@@ -184,8 +184,8 @@ public final class HttpBranchAutoConfiguration {
                         SingletonSupplier.of(() -> coordinator.getObject().manager())::obtain,
                         SingletonSupplier.of(() -> Optional.ofNullable(xa.getIfAvailable()))::obtain,
                         watcher,
-                        StrictMode.of(environment),
-                        new CallWarnings(StrictMode.of(environment), hasRouter::obtain)),
+                        ServiceList.atomicity(environment),
+                        new CallWarnings(ServiceList.atomicity(environment), hasRouter::obtain)),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));
     }

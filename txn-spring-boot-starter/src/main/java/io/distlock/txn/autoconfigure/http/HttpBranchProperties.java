@@ -1,20 +1,25 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.spring.UnresolvedPlaceholders;
 import io.distlock.spring.settings.SectionNames;
+import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
  * Settings of transactions across services over HTTP. Immutable.
  *
- * @param enabled Whether to propagate and accept transactions over HTTP.
+ * @param enabled Whether to propagate and accept transactions over HTTP. Implied by distlock.txn.services.
  * @param service Target name of this service. Defaults to the application name.
  * @param secret Shared secret of at least 32 bytes. Prefix Base64 values with base64:.
  * @param keys Secrets by ID, for rotation without downtime. Replaces the single secret.
@@ -54,6 +59,40 @@ public record HttpBranchProperties(
         Target defaults = new Binder().bindOrCreate("target", Target.class);
         services.forEach(name -> all.putIfAbsent(name, defaults));
         targets = Map.copyOf(all);
+    }
+
+    /** Adds the values of {@code distlock.txn.services} and {@code distlock.txn.secret}, which {@link #keys} overrides. */
+    HttpBranchProperties including(DistributedTransactionProperties common) {
+        List<String> listed = common.services();
+        if (!listed.isEmpty() && !services.isEmpty() && !Set.copyOf(listed).equals(Set.copyOf(services))) {
+            throw contradiction("services");
+        }
+        String shared = keys.isEmpty() && StringUtils.hasText(common.secret()) ? common.secret() : null;
+        if (shared != null) {
+            UnresolvedPlaceholders.refuse("distlock.txn.secret", shared);
+            if (StringUtils.hasText(secret) && !shared.equals(secret)) {
+                throw contradiction("secret");
+            }
+        }
+        return new HttpBranchProperties(
+                true,
+                service,
+                shared != null ? shared : secret,
+                keys,
+                signingKey,
+                validity,
+                clockSkew,
+                rememberedCalls,
+                encryptedNetwork,
+                listed.isEmpty() ? services : listed,
+                targets,
+                server);
+    }
+
+    private static TransactionConfigurationException contradiction(String name) {
+        return new TransactionConfigurationException(
+                "distlock.txn.%1$s and distlock.txn.http.%1$s have different values".formatted(name),
+                "Remove distlock.txn.http.%s.".formatted(name));
     }
 
     /** Without secrets. */

@@ -96,7 +96,7 @@ public record HttpBranchSettings(
         if (secrets.isEmpty()) {
             throw wrong(
                     "Transactions across services are enabled, and no secret is set to authenticate participants",
-                    "Set distlock.txn.http.secret to the same 32 random bytes in all services, or distlock.txn.http.enabled=false.");
+                    "Set distlock.txn.secret (or distlock.txn.http.secret) to the same 32 random bytes in all services, or distlock.txn.http.enabled=false.");
         }
         return secrets;
     }

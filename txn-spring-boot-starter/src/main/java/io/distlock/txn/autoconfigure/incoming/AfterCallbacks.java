@@ -2,9 +2,7 @@ package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.spring.IsolationGuard;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
-import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * The synchronizations of an incoming call that must wait for its outcome, and the resources that they have bound, such as a Kafka
@@ -36,13 +33,13 @@ final class AfterCallbacks {
     /** The first synchronization of this thread that distinguishes a commit from a rollback. */
     static Optional<TransactionSynchronization> firstNeedingOutcome() {
         return TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(synchronization -> !(synchronization instanceof IsolationGuard) && waits(synchronization))
+                .filter(synchronization -> !(synchronization instanceof IsolationGuard) && Synchronizations.followsOutcome(synchronization))
                 .findFirst();
     }
 
     /** Takes the matching synchronizations away from this thread's transaction, which Spring then completes without them. */
     static AfterCallbacks detach(Predicate<TransactionSynchronization> filter) {
-        AfterCallbacks detached = new AfterCallbacks(Synchronizations.take(filter.and(AfterCallbacks::waits)));
+        AfterCallbacks detached = new AfterCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
         detached.synchronizations.forEach(Synchronizations::leaveThread);
         return detached;
     }
@@ -88,17 +85,5 @@ final class AfterCallbacks {
         } catch (RuntimeException e) {
             log.error("Branch {} has committed, but one of its after-commit callbacks failed", call, e);
         }
-    }
-
-    /** Connections and sessions close at the vote. */
-    private static boolean waits(TransactionSynchronization synchronization) {
-        Class<?> type = synchronization.getClass();
-        return !SynchronizationKind.of(synchronization).isDataAccess()
-                && (overrides(type, "afterCommit") || overrides(type, "afterCompletion", int.class));
-    }
-
-    private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
-        Method method = ClassUtils.getMethodIfAvailable(type, name, parameters);
-        return method == null || method.getDeclaringClass() != TransactionSynchronization.class;
     }
 }

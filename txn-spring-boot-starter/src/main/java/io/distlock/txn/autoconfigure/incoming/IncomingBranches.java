@@ -124,7 +124,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
 
     /** An exception handler made the response. The vote is no, unless the call did nothing and the status shows the failure. */
     public static void exceptionHandled(RemoteBranch branch, int status, Throwable failure) {
-        if (status < REDIRECTION || !branch.isUntouched()) {
+        if (IncomingTransaction.failureDooms(branch, status)) {
             branch.failed(failure);
         }
     }

@@ -4,6 +4,7 @@ import io.distlock.concurrent.Waits;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
+import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
@@ -13,6 +14,7 @@ import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.SubordinateTransaction;
@@ -65,19 +67,30 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         DistributedTransactionManager manager = support.manager().get();
         TransactionStatus status = manager.getTransaction(new ExistingTransactionDefinition(engine, this));
         Optional<Throwable> failure = handle(work);
-        failure.ifPresent(branch::failed);
+        failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
         return new IncomingBranches.Done(vote, failure);
     }
 
+    /**
+     * Whether a failed call votes no. One that wrote nothing votes read-only, unless its status hides the failure. Only joined connections
+     * distinguish reads from writes; in the other modes, any branch or a server error counts.
+     */
+    static boolean failureDooms(RemoteBranch branch, int status) {
+        return status < REDIRECTION
+                || JoinedConnections.current()
+                        .map(joined -> !joined.isUntouched())
+                        .orElseGet(() -> status >= SERVER_ERROR || !branch.isUntouched());
+    }
+
     private Optional<Throwable> handle(IncomingBranches.Work work) {
         Future<?> deadline = limit(remaining(), "The incoming call");
-        try {
+        try (Scope alone = JoinedConnections.current().map(JoinedConnections::enterHandler).orElse(() -> {})) {
             TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
             support.watcher().requireCapacity();
             int status = work.run();
-            if (status >= SERVER_ERROR || (status >= REDIRECTION && !branch.isUntouched())) {
+            if (status >= REDIRECTION && failureDooms(branch, status)) {
                 branch.failed(new RemoteCallException("The response has status " + status));
             }
             return Optional.empty();
@@ -142,6 +155,8 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public Outcome commit() {
         if (delegate.rollbackCause().isEmpty()) {
+            // Joined connections have only now returned the callbacks of the local transactions.
+            JoinedConnections.current().ifPresent(joined -> support.warnings().checkCallbacks());
             callbacks.beforeVote();
         }
         answer = finish();
@@ -193,6 +208,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public boolean spansServices() {
         return delegate.spansServices();
+    }
+
+    @Override
+    public int pendingBranches() {
+        return delegate.pendingBranches();
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.springframework.util.ClassUtils;
  * while this thread waits for participants that need one. They get another when they need it. Spring does the same with its own manager for
  * Hibernate.
  */
-final class HibernateSessions {
+public final class HibernateSessions {
 
     private static final boolean ARE_POSSIBLE = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("org.hibernate.engine.spi.SharedSessionContractImplementor");
@@ -21,7 +21,7 @@ final class HibernateSessions {
     private HibernateSessions() {}
 
     /** Those of this thread. */
-    static void disconnectIdle() {
+    public static void disconnectIdle() {
         if (ARE_POSSIBLE) {
             OfHibernate.disconnectIdle();
         }

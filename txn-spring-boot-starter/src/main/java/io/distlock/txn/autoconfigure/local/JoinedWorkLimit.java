@@ -16,7 +16,7 @@ import org.springframework.transaction.CannotCreateTransactionException;
  * Limits how many connections of a pool local work in distributed transactions takes, because participants and the log need some of the same
  * pool. Callers wait in the order in which they came, and hold no connection meanwhile. Thread-safe.
  */
-final class JoinedWorkLimit {
+public final class JoinedWorkLimit {
 
     private static final Logger log = LoggerFactory.getLogger(JoinedWorkLimit.class);
 
@@ -68,7 +68,7 @@ final class JoinedWorkLimit {
      * @return gives it back, on the same thread
      * @throws CannotCreateTransactionException if there was none for so long
      */
-    Runnable enter(Duration patience) {
+    public Runnable enter(Duration patience) {
         Semaphore present = places;
         if (present == null || isIn.get() != null) {
             return NOTHING;
@@ -110,7 +110,8 @@ final class JoinedWorkLimit {
         return pool;
     }
 
-    private int size() {
+    /** The size of the pool; 0 if it is unknown. */
+    public int size() {
         return sizeOf(pool);
     }
 

@@ -88,7 +88,7 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
     }
 
     /** One for each pool, whatever stands before it and however many managers work with it. */
-    private JoinedWorkLimit limitOf(DataSource dataSource) {
+    public JoinedWorkLimit limitOf(DataSource dataSource) {
         return limits.computeIfAbsent(JoinedWorkLimit.poolOf(dataSource), JoinedWorkLimit::new);
     }
 }

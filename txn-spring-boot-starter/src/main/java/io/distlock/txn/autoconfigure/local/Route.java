@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The target that a routing {@code DataSource} selected when a local transaction began. Confined to one thread. */
-final class Route {
+public final class Route {
 
     private static final Logger log = LoggerFactory.getLogger(Route.class);
 
@@ -110,6 +110,21 @@ final class Route {
             log.debug("Cannot determine the route of a DataSource", e);
         }
         return selected;
+    }
+
+    /** Whether the data source itself is a known router, and not a wrapper of one. */
+    public static boolean isRouter(DataSource dataSource) {
+        return SELECTORS.stream()
+                .anyMatch(selector -> selector.getDeclaringClass().isInstance(dataSource));
+    }
+
+    /** The target that a {@linkplain #isRouter router} selects for this thread. Throws what the router throws. */
+    public static DataSource targetOf(DataSource router) {
+        Method selector = SELECTORS.stream()
+                .filter(known -> known.getDeclaringClass().isInstance(router))
+                .findFirst()
+                .orElseThrow();
+        return (DataSource) Objects.requireNonNull(ReflectionUtils.invokeMethod(selector, router));
     }
 
     private static @Nullable DataSource selectOnce(DataSource dataSource)

@@ -42,9 +42,19 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     private final transient TransactionEngines engines;
     private final transient Duration timeout;
     private final transient StrictMode strict;
+    private final transient StrictMode lenient = new StrictMode(false);
+    private final transient JoinedConnections.@Nullable Factory connections;
 
-    /** @param timeout of transactions that set none */
-    public DistributedTransactionManager(TransactionEngines engines, Duration timeout, StrictMode strict) {
+    /**
+     * @param timeout of transactions that set none
+     * @param connections null unless the application's own connections join
+     */
+    public DistributedTransactionManager(
+            TransactionEngines engines,
+            Duration timeout,
+            StrictMode strict,
+            JoinedConnections.@Nullable Factory connections) {
+        this.connections = connections;
         this.engines = engines;
         this.timeout = timeout;
         this.strict = strict;
@@ -93,11 +103,9 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     @Override
     protected Object doGetTransaction() {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
+        boolean isInLocal = current == null && TransactionSynchronizationManager.isActualTransactionActive();
         return new TransactionObject(
-                current,
-                current == null
-                        && TransactionSynchronizationManager.isActualTransactionActive()
-                        && !TransactionSynchronizationManager.isCurrentTransactionReadOnly());
+                current, isInLocal, isInLocal && !TransactionSynchronizationManager.isCurrentTransactionReadOnly());
     }
 
     @Override
@@ -111,34 +119,52 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             throw new NestedTransactionNotSupportedException(
                     "A distributed transaction cannot be nested: a prepared branch cannot be undone in part");
         }
-        if (definition instanceof ExistingTransactionDefinition joining) {
-            ((TransactionObject) transaction).begun(ThreadTransaction.join(joining.engine(), joining.transaction()));
-            return;
+        TransactionObject object = (TransactionObject) transaction;
+        // The work of a @Transactional test stays in the test's transaction, as it does without the annotation.
+        boolean isInTest = connections != null && object.isInLocal() && TestTransactions.isActive();
+        ThreadTransaction begun = definition instanceof ExistingTransactionDefinition joining
+                ? ThreadTransaction.join(joining.engine(), joining.transaction())
+                : begin(definition, object.isInWritingLocal() && !isInTest);
+        object.begun(begun);
+        if (connections != null) {
+            try {
+                begun.joined(JoinedConnections.class, () -> connections.create(begun, object.isInLocal() && !isInTest));
+            } catch (RuntimeException e) {
+                begun.close();
+                throw e;
+            }
         }
+    }
+
+    private ThreadTransaction begin(TransactionDefinition definition, boolean isInWritingLocal) {
         String log = definition instanceof DistributedTransactionAttribute attribute ? attribute.log() : "";
         TransactionOptions options = options(definition);
-        if (((TransactionObject) transaction).isInLocal()) {
-            strict.report(
-                    logger,
-                    ("Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the"
-                                    + " changes of the other, each needs a connection, and they deadlock if both change one row.")
-                            .formatted(options.name()),
-                    "Put @DistributedTransaction on the outer method instead.");
+        if (isInWritingLocal) {
+            boolean isIntended = connections != null
+                    && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+            (isIntended ? lenient : strict)
+                    .report(
+                            logger,
+                            ("Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the"
+                                            + " changes of the other, each needs a connection, and they deadlock if both change one row.")
+                                    .formatted(options.name()),
+                            "Put @DistributedTransaction on the outer method instead.");
         }
-        ThreadTransaction begun;
         try {
-            begun = ThreadTransaction.begin(engines.engine(log), options);
+            return ThreadTransaction.begin(engines.engine(log), options);
         } catch (DecisionLogException | IllegalStateException e) {
             throw new CannotCreateTransactionException(
                     "Distributed transaction '%s' did not begin: %s".formatted(options.name(), e.getMessage()), e);
         }
-        ((TransactionObject) transaction).begun(begun);
     }
 
     /** The default timeout does not shorten a caller's longer one. */
     @Override
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
         super.prepareSynchronization(status, definition);
+        if (status.hasTransaction() && status.isNewSynchronization()) {
+            JoinedConnections.current().ifPresent(joined -> joined.entered(status));
+        }
         if (IncomingCall.current().isPresent() && !status.isNewTransaction()) {
             TransactionOptions own = options(definition);
             CalledMethods.current().ifPresent(methods -> methods.enter(
@@ -167,6 +193,9 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     /** Marks it rollback-only instead of throwing: Spring would not roll back after a {@link TransactionException} here. */
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
+        if (status.hasTransaction() && status.isNewSynchronization()) {
+            JoinedConnections.current().ifPresent(JoinedConnections::beforeCommit);
+        }
         CalledMethods.current().ifPresent(methods -> methods.commit(status));
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
@@ -231,16 +260,22 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     private static final class TransactionObject implements SmartTransactionObject {
 
         private final boolean isInLocal;
+        private final boolean isInWritingLocal;
         private @Nullable ThreadTransaction current;
 
         /** @param isInLocal whether a local transaction is open on the thread that has not joined a distributed one */
-        TransactionObject(@Nullable ThreadTransaction current, boolean isInLocal) {
+        TransactionObject(@Nullable ThreadTransaction current, boolean isInLocal, boolean isInWritingLocal) {
+            this.isInWritingLocal = isInWritingLocal;
             this.current = current;
             this.isInLocal = isInLocal;
         }
 
         boolean isInLocal() {
             return isInLocal;
+        }
+
+        boolean isInWritingLocal() {
+            return isInWritingLocal;
         }
 
         boolean exists() {

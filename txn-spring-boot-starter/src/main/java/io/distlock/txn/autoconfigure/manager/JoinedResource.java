@@ -33,4 +33,7 @@ public interface JoinedResource {
 
     /** Its outcome is known, or the thread has waited for long enough. */
     default void ended() {}
+
+    /** The transaction has left the thread, and its callbacks have run. */
+    default void closed() {}
 }

@@ -158,6 +158,7 @@ public final class ThreadTransaction {
             }
         } finally {
             leave();
+            joined().forEach(JoinedResource::closed);
         }
     }
 

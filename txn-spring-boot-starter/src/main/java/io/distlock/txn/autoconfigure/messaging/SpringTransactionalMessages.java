@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
@@ -49,8 +50,8 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         if (ThreadTransaction.isEnding(distributed.get())) {
             throw LocalOutbox.tooLate();
         }
-        // An incoming call has no savepoints, and a synchronization would make it wait for its outcome.
-        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall));
+        // Without joined connections, an incoming call has no savepoints, and a synchronization would make it wait for its outcome.
+        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || JoinedConnections.current().isPresent());
     }
 
     private String add(Transaction transaction, Function<String, StoredMessage> stored, boolean canRollBackInPart) {

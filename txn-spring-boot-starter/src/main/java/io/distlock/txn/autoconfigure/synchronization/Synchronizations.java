@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -7,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Edits the synchronizations of the current thread, to which Spring only allows additions. */
 public final class Synchronizations {
@@ -53,5 +55,17 @@ public final class Synchronizations {
                 log.warn("A synchronization could not leave the thread of its transaction", e);
             }
         }
+    }
+
+    /** Whether it acts after the commit, other than by closing a connection or session. */
+    public static boolean followsOutcome(TransactionSynchronization synchronization) {
+        Class<?> type = synchronization.getClass();
+        return !SynchronizationKind.of(synchronization).isDataAccess()
+                && (overrides(type, "afterCommit") || overrides(type, "afterCompletion", int.class));
+    }
+
+    private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
+        Method method = ClassUtils.getMethodIfAvailable(type, name, parameters);
+        return method == null || method.getDeclaringClass() != TransactionSynchronization.class;
     }
 }

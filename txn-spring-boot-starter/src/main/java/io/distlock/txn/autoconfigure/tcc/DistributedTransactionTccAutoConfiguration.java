@@ -5,6 +5,7 @@ import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -96,6 +97,6 @@ public final class DistributedTransactionTccAutoConfiguration {
                 order + AFTER_TRANSACTIONS,
                 beans::getObject,
                 coordinator::getObject,
-                new TryCallbacks(StrictMode.of(environment)));
+                new TryCallbacks(ServiceList.atomicity(environment)));
     }
 }

@@ -1,21 +1,20 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.ConditionalOnSwitch;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
+import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import io.distlock.txn.xa.XaUserTransaction;
 import jakarta.transaction.TransactionManager;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -28,6 +27,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Auto-configuration of JTA over the engines: {@code @Transactional}, JPA, JdbcClient and JMS work in distributed transactions. It comes
@@ -77,26 +77,21 @@ public final class DistributedTransactionXaAutoConfiguration {
             Environment environment) {
         SpringInternals.verify();
         return new DistributedJtaTransactionManager(
-                transactions, properties.timeout(), primaryDataSource(beans), StrictMode.of(environment));
+                transactions, properties.timeout(), primaryDataSource(beans), ServiceList.atomicity(environment));
     }
 
     @Bean
     LocalXaBranches localXaBranches(
             XaResources resources, ConfigurableListableBeanFactory beans, Environment environment) {
-        return new LocalXaBranches(
-                resources,
-                primaryDataSource(beans),
+        SingletonSupplier<Optional<DataSource>> primary = SingletonSupplier.of(primaryDataSource(beans));
+        return new LocalXaBranches(resources, () -> primary.obtain().flatMap(XaPoolDataSource::databaseBehind),
                 SchemaInitialization.of(
                         environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED));
     }
 
     @Bean
     ForcedCommitVerifier xaForcedCommitVerifier(XaResources resources, DistributedTransactionProperties properties) {
-        return new ForcedCommitVerifier(
-                resources,
-                properties.recovery().interval(),
-                properties.recovery().patience(),
-                InstantSource.system());
+        return new ForcedCommitVerifier(resources, properties.recovery());
     }
 
     private static Supplier<Optional<DataSource>> primaryDataSource(ConfigurableListableBeanFactory beans) {
@@ -107,27 +102,27 @@ public final class DistributedTransactionXaAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     XaResources xaResources(XaProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
-        String prefix = properties.resourcePrefix();
-        return new XaResources(
-                prefix == null ? environment.getProperty("spring.application.name", "") : prefix,
-                properties.sessions(),
-                new ResourceBeans(beans)::all);
+        return XaResources.of(properties, environment, beans);
     }
 
     @Bean
     @ConditionalOnMissingBean
-    XaStartupChecks xaStartupChecks(
+    XaStartupChecks xaStartupChecks(XaProperties properties, XaResources resources, ConfigurableListableBeanFactory beans) {
+        return new XaStartupChecks(properties, resources, new ResourceBeans(beans));
+    }
+
+    @Bean
+    XaServerChecks xaServerChecks(
             XaProperties properties,
             XaResources resources,
             TransactionEngines engines,
             ConfigurableListableBeanFactory beans,
             Environment environment) {
-        return new XaStartupChecks(
+        return new XaServerChecks(
                 properties,
                 resources,
                 engines,
-                new ResourceBeans(beans),
-                StrictMode.of(environment),
-                BooleanProperty.read(environment, "distlock.txn.http.enabled").orElse(false));
+                (bean, log) -> beans.getBean(bean) instanceof EnlistingDataSource ours && ours.carriesDecisionsOf(log),
+                environment);
     }
 }

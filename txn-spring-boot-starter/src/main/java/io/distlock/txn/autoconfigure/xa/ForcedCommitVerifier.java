@@ -7,6 +7,7 @@ import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.autoconfigure.HealthDetails;
+import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.job.BackgroundJob;
@@ -38,7 +39,7 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  * Compares the commits that operators have forced on XA branches with the initiator's log, once that responds again. An initiator that
  * crashed before its decision sends no command, so nothing else would notice the contradiction. Thread-safe.
  */
-final class ForcedCommitVerifier implements TransactionEngineCustomizer, HealthDetails, AutoCloseable {
+public final class ForcedCommitVerifier implements TransactionEngineCustomizer, HealthDetails, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ForcedCommitVerifier.class);
 
@@ -53,6 +54,10 @@ final class ForcedCommitVerifier implements TransactionEngineCustomizer, HealthD
 
     /** When the log first responded without a decision. Confined to the thread. */
     private final Map<BranchId, Instant> undecidedSince = new HashMap<>();
+
+    public ForcedCommitVerifier(XaResources resources, DistributedTransactionProperties.Recovery recovery) {
+        this(resources, recovery.interval(), recovery.patience(), InstantSource.system());
+    }
 
     /** @param patience how long a live coordinator may take to decide */
     ForcedCommitVerifier(XaResources resources, Duration interval, Duration patience, InstantSource clock) {

@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaParticipant;
@@ -9,20 +8,20 @@ import io.distlock.txn.xa.XaSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.jdbc.DataSourceUnwrapper;
 
 /** A data source of the application, with a pool by HikariCP and the name of its bean. Thread-safe. */
 final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAware, DisposableBean {
 
-    private static final Logger log = LoggerFactory.getLogger(XaPoolDataSource.class);
 
     /** PostgreSQL keeps prepared transactions apart from sessions. */
     private static final String RELEASING_DRIVER = "org.postgresql.";
@@ -62,27 +61,10 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     @Override
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
-        if (current != null
-                && current.transaction() instanceof IncomingCall call
-                && !ThreadTransaction.isEnding(call)
-                && !call.isFirst()) {
-            guardAgainstSiblings(current, call);
+        if (current != null && SiblingGuard.findsSiblings(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings)) {
+            transactions.get().of(current.transaction()).limitLockWaits(SiblingGuard.LOCK_WAIT);
         }
         return super.getConnection();
-    }
-
-    private void guardAgainstSiblings(ThreadTransaction current, IncomingCall call) throws SQLException {
-        SiblingGuard guard = (SiblingGuard) current.joined(this, () -> new SiblingGuard(call, participant()));
-        if (guard.findsSiblings(pool.getMaximumPoolSize())) {
-            if (warnedOfSiblings.compareAndSet(false, true)) {
-                log.warn(
-                        "Transaction {} calls this service more than once. Each call is a separate XA branch in '{}': it does not see the writes of"
-                                + " the others and cannot change the same rows. Combine calls that depend on each other",
-                        call.id(),
-                        participant().name());
-            }
-            transactions.get().of(call).limitLockWaits(SiblingGuard.LOCK_WAIT);
-        }
     }
 
     @Override
@@ -102,6 +84,17 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         XaParticipant named = participant.get();
         if (named != null) {
             resources.close(named);
+        }
+    }
+
+    /** The XA database behind a data source. Also finds the current target of a router, which Spring Boot does not unwrap to a class. */
+    static Optional<LocalXaBranches.Database> databaseBehind(DataSource dataSource) {
+        try {
+            EnlistingDataSource unwrapped = DataSourceUnwrapper.unwrap(dataSource, EnlistingDataSource.class);
+            EnlistingDataSource target = unwrapped != null ? unwrapped : dataSource.unwrap(EnlistingDataSource.class);
+            return Optional.of(new LocalXaBranches.Database(target.participant(), target::getConnection, target));
+        } catch (SQLException | IllegalStateException noXaTarget) {
+            return Optional.empty();
         }
     }
 

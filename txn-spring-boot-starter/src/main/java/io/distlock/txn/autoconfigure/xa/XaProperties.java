@@ -14,12 +14,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param carryDecisions Whether the log's database records the decision in its own branch instead of preparing (logging
  *     last resource).
  * @param startupChecks Whether to verify at startup that resources can prepare and list transactions.
- * @param nonXaDataSources Names of DataSource beans exempt from XA. Their work does not join JTA transactions.
+ * @param nonXaDataSources Names of DataSource beans whose work never joins a distributed transaction.
  * @param sessions Maximum number of dedicated sessions per resource for completion and recovery.
  * @param jms Settings of the pool of JMS connections.
  */
 @ConfigurationProperties("distlock.txn.xa")
-record XaProperties(
+public record XaProperties(
         @DefaultValue("false") boolean enabled,
         @Nullable String resourcePrefix,
         @DefaultValue("true") boolean carryDecisions,
@@ -34,5 +34,5 @@ record XaProperties(
      * @param maxConnections How many connections to the broker are opened.
      * @param maxSessionsPerConnection Maximum number of sessions per connection. Each transaction needs one.
      */
-    record Jms(@DefaultValue("1") int maxConnections, @DefaultValue("500") int maxSessionsPerConnection) {}
+    public record Jms(@DefaultValue("1") int maxConnections, @DefaultValue("500") int maxSessionsPerConnection) {}
 }

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
 
 /** The XA resources of an application, by the names of their beans. Thread-safe. */
-final class XaResources implements ParticipantSource {
+public final class XaResources implements ParticipantSource {
 
     private static final int NAME_LENGTH_MAX = 64;
 
@@ -32,8 +34,17 @@ final class XaResources implements ParticipantSource {
         this.resourceBeans = resourceBeans;
     }
 
+    /** Creates those of an application, whose names begin with its own by default. */
+    public static XaResources of(XaProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
+        String prefix = properties.resourcePrefix();
+        return new XaResources(
+                prefix == null ? environment.getProperty("spring.application.name", "") : prefix,
+                properties.sessions(),
+                new ResourceBeans(beans)::all);
+    }
+
     /** Names a resource after its bean, so that another process finds its branches. */
-    XaParticipant register(String bean, XaSource source, boolean releasedAtPrepare) {
+    public XaParticipant register(String bean, XaSource source, boolean releasedAtPrepare) {
         XaParticipant participant = new XaParticipant(
                 name(bean),
                 source,
@@ -44,7 +55,7 @@ final class XaResources implements ParticipantSource {
     }
 
     /** Closes what was opened for a resource. */
-    void close(XaParticipant participant) {
+    public void close(XaParticipant participant) {
         participant.close();
     }
 

@@ -13,7 +13,6 @@ import io.distlock.txn.xa.XaSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
@@ -30,7 +29,7 @@ class LocalXaBranchesTests {
     private final DataSource north = database("north");
     private final DataSource south = database("south");
     private final LocalXaBranches branches =
-            new LocalXaBranches(resources, () -> Optional.of(router()), SchemaInitialization.ALWAYS);
+            new LocalXaBranches(resources, () -> XaPoolDataSource.databaseBehind(router()), SchemaInitialization.ALWAYS);
     private String route = "none";
     private int calls;
 

@@ -1,0 +1,89 @@
+package io.distlock.txn.xa;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A connection of a pool that remembers the settings with which it was borrowed. As thread-safe as the connection. */
+final class BorrowedConnection {
+
+    private final Connection connection;
+    private final boolean originalAutoCommit;
+
+    private boolean autoCommit;
+    private @Nullable Boolean originalReadOnly;
+    private @Nullable Boolean readOnly;
+    private @Nullable Integer originalIsolation;
+    private @Nullable Integer isolation;
+
+    private BorrowedConnection(Connection connection, boolean autoCommit) {
+        this.connection = connection;
+        this.originalAutoCommit = autoCommit;
+        this.autoCommit = autoCommit;
+    }
+
+    static BorrowedConnection of(Connection connection) throws SQLException {
+        try {
+            return new BorrowedConnection(connection, connection.getAutoCommit());
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    boolean originalAutoCommit() {
+        return originalAutoCommit;
+    }
+
+    int originalIsolation() throws SQLException {
+        if (originalIsolation == null) {
+            originalIsolation = connection.getTransactionIsolation();
+        }
+        return originalIsolation;
+    }
+
+    /** The level that overrides the original one, if any. */
+    @Nullable
+    Integer isolation() {
+        return isolation;
+    }
+
+    void setAutoCommit(boolean value) throws SQLException {
+        if (value != autoCommit) {
+            connection.setAutoCommit(value);
+            autoCommit = value;
+        }
+    }
+
+    /** Null selects the original setting. Requires that no transaction is open. */
+    void setReadOnly(@Nullable Boolean value) throws SQLException {
+        if (!Objects.equals(value, readOnly)) {
+            if (originalReadOnly == null) {
+                originalReadOnly = connection.isReadOnly();
+            }
+            connection.setReadOnly(value == null ? originalReadOnly : value);
+            readOnly = value;
+        }
+    }
+
+    /** Null selects the original level. Requires that no transaction is open. */
+    void setIsolation(@Nullable Integer level) throws SQLException {
+        if (!Objects.equals(level, isolation)) {
+            int original = originalIsolation();
+            connection.setTransactionIsolation(level == null ? original : level);
+            isolation = level;
+        }
+    }
+
+    /** Requires that no transaction is open, because a change of the commit mode would commit it. */
+    void restore() throws SQLException {
+        setAutoCommit(originalAutoCommit);
+        setIsolation(null);
+        setReadOnly(null);
+    }
+}

@@ -1,0 +1,141 @@
+package io.distlock.txn.xa;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The pooled connection of one branch. It returns to its pool once, as it was borrowed or not at all. Thread-safe. */
+final class BranchConnection implements XaBranch.Release {
+
+    private static final Logger log = LoggerFactory.getLogger(BranchConnection.class);
+
+    /** Undoes the changes to the settings of a connection. */
+    interface Restore {
+        void run() throws SQLException;
+    }
+
+    private final Connection connection;
+    private final UnpooledXaDataSource.XaLink link;
+    private final Consumer<Connection> evict;
+    private final Restore restore;
+    private final ConnectionLockWait lockWait;
+    private final AtomicBoolean isBack = new AtomicBoolean();
+    private final ReentrantLock end = new ReentrantLock();
+
+    private volatile boolean isOverdue;
+
+    /** @param evict makes the pool drop a connection, before it is closed */
+    BranchConnection(
+            Connection connection, UnpooledXaDataSource.XaLink link, Consumer<Connection> evict, Restore restore) {
+        this.connection = connection;
+        this.link = link;
+        this.evict = evict;
+        this.restore = restore;
+        this.lockWait = new ConnectionLockWait(connection);
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    SessionWork work() {
+        return link.work();
+    }
+
+    ConnectionLockWait lockWait() {
+        return lockWait;
+    }
+
+    boolean isBack() {
+        return isBack.get();
+    }
+
+    boolean isOverdue() {
+        return isOverdue;
+    }
+
+    /** @param owner describes the transaction */
+    void requireUsable(Object owner) throws SQLException {
+        if (isBack()) {
+            throw new SQLException("Connection of %s has ended with it".formatted(owner), "08003");
+        }
+        if (isOverdue) {
+            throw new SQLException(
+                    ("Connection of %s was cut off: the transaction has not ended within its timeout. Set the timeout of its"
+                                    + " annotation, or distlock.txn.timeout")
+                            .formatted(owner),
+                    "08003");
+        }
+    }
+
+    @Override
+    public void released(boolean broken) {
+        giveBack(broken);
+    }
+
+    @Override
+    public boolean canAbort() {
+        return link.canCutOff();
+    }
+
+    @Override
+    public void abort() {
+        whileBorrowed(CutOff::abort);
+    }
+
+    @Override
+    public void abortWork() {
+        if (canAbort()) {
+            isOverdue = true;
+            whileBorrowed(CutOff::abortWork);
+        }
+    }
+
+    /** Returns the connection to its pool. Idempotent. */
+    void giveBack(boolean broken) {
+        end.lock();
+        try {
+            if (isBack.getAndSet(true)) {
+                return;
+            }
+        } finally {
+            end.unlock();
+        }
+        link.work().end();
+        try {
+            if (broken || !isRestored()) {
+                evict.accept(connection);
+            }
+            connection.close();
+        } catch (SQLException | RuntimeException e) {
+            log.debug("Failed to release the connection of a branch", e);
+        }
+    }
+
+    /** The lock keeps the pool from lending the connection to another thread meanwhile. */
+    private void whileBorrowed(Consumer<Connection> action) {
+        end.lock();
+        try {
+            if (!isBack()) {
+                action.accept(connection);
+            }
+        } finally {
+            end.unlock();
+        }
+    }
+
+    private boolean isRestored() {
+        try {
+            lockWait.restore();
+            restore.run();
+            return true;
+        } catch (SQLException e) {
+            log.debug("The connection of a branch cannot be restored to its original state and is discarded", e);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.distlock.txn.xa;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import javax.transaction.xa.XAResource;
+
+/**
+ * An application's ordinary connection pool as an XA participant. PostgreSQL, MySQL, MariaDB and H2 prepare a connection with SQL, so it
+ * needs no {@code XADataSource}. {@link JoinedWork} provides its connections. Thread-safe.
+ */
+public final class JoinedPool {
+
+    /** More connections than a pool usually has. The cache is emptied beyond that, to drop those that were closed. */
+    private static final int SESSIONS_MAX = 256;
+
+    private final XaParticipant participant;
+    private final DataSource pool;
+    private final Map<Connection, PlainSession> sessions = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    public JoinedPool(XaParticipant participant, DataSource pool) {
+        this.participant = participant;
+        this.pool = pool;
+    }
+
+    /**
+     * Opens the sessions in which a participant completes and lists branches. Opening one throws {@link SQLFeatureNotSupportedException}
+     * for another database.
+     */
+    public static XaSource sessionsOf(Callable<Connection> connections) {
+        return () -> {
+            Connection connection = connections.call();
+            try {
+                connection.setAutoCommit(true);
+                return new Session(connection, PlainSession.of(PlainSession.physicalOf(connection)));
+            } catch (SQLException | RuntimeException e) {
+                connection.close();
+                throw e;
+            }
+        };
+    }
+
+    public XaParticipant participant() {
+        return participant;
+    }
+
+    BorrowedConnection borrow() throws SQLException {
+        return BorrowedConnection.of(pool.getConnection());
+    }
+
+    /** Cached, because identifying a MySQL session takes a query. */
+    PlainSession sessionOf(Connection pooled) throws SQLException {
+        Connection physical = PlainSession.physicalOf(pooled);
+        PlainSession session = sessions.get(physical);
+        if (session == null) {
+            session = PlainSession.of(physical);
+            if (sessions.size() >= SESSIONS_MAX) {
+                sessions.clear();
+            }
+            sessions.put(physical, session);
+        }
+        return session;
+    }
+
+    private record Session(Connection pooled, PlainSession plain) implements XaSource.JdbcSession {
+
+        @Override
+        public XAResource resource() {
+            return plain.xaResource();
+        }
+
+        @Override
+        public Connection connection() {
+            return plain.physical();
+        }
+
+        @Override
+        public boolean canAbort() {
+            return plain.canCutOff();
+        }
+
+        @Override
+        public void abort() {
+            CutOff.abort(plain.physical());
+        }
+
+        @Override
+        public void close() throws SQLException {
+            pooled.close();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.distlock.txn.xa;
+
+import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.log.jdbc.JdbcDecisionLog;
+import io.distlock.txn.spi.LocalBranch;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of one distributed transaction on {@linkplain JoinedPool ordinary pools}. The application gets handles that behave like pooled
+ * connections, with local transactions and savepoints. What they commit stays in the pool's branch until the distributed transaction ends.
+ * Confined to the thread of the transaction.
+ */
+public final class JoinedWork {
+
+    /** What the framework that binds the transaction to its thread knows. */
+    public interface Context {
+
+        /** Whether work that begins now belongs to the distributed transaction, and is not meant to be independent of it. */
+        boolean isJoining();
+
+        /** Whether frameworks see a transaction now, although no local one is open, and therefore leave the commit to it. */
+        boolean leavesCommitsToTransaction();
+
+        /** Called before a statement is created. */
+        void beforeStatement();
+
+        /** The log, if the branch of this pool can record the decision instead of being prepared. */
+        Optional<JdbcDecisionLog> logIn(JoinedPool pool);
+
+        /** Enlists the branch that records the decision. */
+        void enlist(LocalBranch branch);
+
+        /** How long an independent transaction waits for a row lock while the branch of its pool has work. */
+        Duration independentLockWait();
+
+        /** That wait has expired. */
+        void independentWorkTimedOut(JoinedPool pool);
+
+        /** A local transaction cannot get its isolation level, because the branch already has work. May throw. */
+        void isolationIgnored(JoinedPool pool);
+    }
+
+    /** Identifies a handle through {@link Connection#isWrapperFor}. */
+    public interface Handle {}
+
+    private final Transaction transaction;
+    private final Context context;
+    private final LockWaits lockWaits;
+    private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
+
+    public JoinedWork(Transaction transaction, Context context) {
+        this.transaction = transaction;
+        this.context = context;
+        this.lockWaits = new LockWaits(transaction);
+    }
+
+    public LockWaits lockWaits() {
+        return lockWaits;
+    }
+
+    /** Returns a handle. Borrows a connection, unless the handle can use that of the branch. */
+    public Connection getConnection(JoinedPool pool) throws SQLException {
+        return JoinedHandle.open(this, pool, context::isJoining);
+    }
+
+    /** Returns a handle whose statements join the branch, whatever the context says. */
+    public Connection getBranchConnection(JoinedPool pool) throws SQLException {
+        Connection handle = JoinedHandle.open(this, pool, () -> true);
+        handle.setAutoCommit(true);
+        return handle;
+    }
+
+    /** The pools whose branches hold work, in the order of their first use. */
+    public List<JoinedPool> poolsWithWork() {
+        return branches.keySet().stream()
+                .filter(pool -> branchOf(pool).filter(JoinedBranch::hasWork).isPresent())
+                .toList();
+    }
+
+    /** Whether a branch holds work, or has run a write that was undone. */
+    public boolean hasWritten() {
+        return branches.values().stream().anyMatch(JoinedBranch::hasWritten);
+    }
+
+    /** Counts the transaction's branches that may still commit, apart from those of these pools. */
+    public int otherBranches() {
+        long own = branches.values().stream().filter(JoinedBranch::isXa).count();
+        return transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() - (int) own : 0;
+    }
+
+    /** Dooms the transaction if a handle has work that it neither committed nor rolled back. */
+    public void beforeCompletion() {
+        branches.values().forEach(JoinedBranch::requireCompleted);
+    }
+
+    Transaction transaction() {
+        return transaction;
+    }
+
+    Context context() {
+        return context;
+    }
+
+    Optional<JoinedBranch> branchOf(JoinedPool pool) {
+        return Optional.ofNullable(branches.get(pool));
+    }
+
+    /** Begins the branch of a pool on a connection, which it takes over even if it fails. */
+    JoinedBranch begin(JoinedPool pool, BorrowedConnection connection, @Nullable Integer isolation)
+            throws SQLException {
+        JoinedBranch branch = JoinedBranch.begin(this, pool, connection, isolation);
+        branches.put(pool, branch);
+        return branch;
+    }
+
+    @Override
+    public String toString() {
+        return "Transaction '%s' (%s)".formatted(transaction.options().name(), transaction.id());
+    }
+}

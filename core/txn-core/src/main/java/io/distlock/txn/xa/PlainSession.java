@@ -1,0 +1,81 @@
+package io.distlock.txn.xa;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAResource;
+
+/**
+ * The driver's connection behind a pooled one, with the XA resource of its database. XA statements bypass the pool, because filters such as
+ * Druid's reject them. As thread-safe as the connection.
+ *
+ * @param detaches whether the connection is free once its branch is prepared
+ */
+record PlainSession(Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
+        implements UnpooledXaDataSource.XaLink {
+
+    private static final List<Class<?>> DRIVERS = Stream.of(
+                    "org.postgresql.core.BaseConnection",
+                    "com.mysql.cj.jdbc.JdbcConnection",
+                    "org.mariadb.jdbc.Connection",
+                    "org.h2.jdbc.JdbcConnection")
+            .flatMap(PlainSession::load)
+            .toList();
+
+    /** @throws SQLFeatureNotSupportedException if the database cannot prepare an ordinary connection */
+    static PlainSession of(Connection physical) throws SQLException {
+        SessionWork work = SessionWork.of(physical);
+        Optional<PostgresSession> postgres = PostgresSession.of(physical);
+        if (postgres.isPresent()) {
+            return new PlainSession(physical, new PostgresXaResource(postgres.get(), work), work, true, true);
+        }
+        DatabaseMetaData database = physical.getMetaData();
+        XAResource resource =
+                switch (database.getDatabaseProductName()) {
+                    case "MySQL", "MariaDB" -> MySqlXaResource.wrapIfNeeded(physical, new MySqlStatements(physical));
+                    case "H2" -> new H2XaResource(physical);
+                    default ->
+                        throw new SQLFeatureNotSupportedException(
+                                "%s with the driver %s %s cannot join a distributed transaction on an ordinary connection"
+                                        .formatted(
+                                                database.getDatabaseProductName(),
+                                                database.getDriverName(),
+                                                database.getDriverVersion()));
+                };
+        return new PlainSession(physical, resource, work, false, resource instanceof DetachingXaResource);
+    }
+
+    static Connection physicalOf(Connection pooled) throws SQLException {
+        for (Class<?> driver : DRIVERS) {
+            if (pooled.isWrapperFor(driver)) {
+                return (Connection) pooled.unwrap(driver);
+            }
+        }
+        return pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
+    }
+
+    boolean isPostgres() {
+        return xaResource instanceof PostgresXaResource;
+    }
+
+    /** Closes the driver's connection, which rolls back what is not prepared. Pools discard a closed connection when it returns. */
+    void discard() {
+        try {
+            physical.close();
+        } catch (SQLException e) {
+            CutOff.abort(physical);
+        }
+    }
+
+    private static Stream<Class<?>> load(String name) {
+        try {
+            return Stream.of(Class.forName(name, false, PlainSession.class.getClassLoader()));
+        } catch (ClassNotFoundException absent) {
+            return Stream.empty();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.distlock.txn.xa;
+
+import java.util.Locale;
+import java.util.Set;
+
+/** What a statement can do, as far as its text proves. A statement that is not certain to be a plain read counts as work. */
+enum SqlEffect {
+    READ,
+    /** For example, a procedure call, a locking read, or a query that calls an unknown function. */
+    UNKNOWN,
+    WRITE;
+
+    private static final Set<String> READS = words("select with show values table");
+    private static final Set<String> WRITES =
+            words("insert update delete merge replace truncate create alter drop copy load");
+
+    /** Words that make a query lock, write, or run further statements. */
+    private static final Set<String> NOT_IN_READS = words("insert update delete merge into share next nextval");
+
+    /** Keywords, types and built-in functions without side effects, which a parenthesis may follow. */
+    private static final Set<String> BEFORE_PARENTHESIS = words(
+            """
+            all and any array as between by case distinct else except exists filter from group having in index intersect join
+            lateral like limit materialized not offset on or over row select some then union using values when where
+            char decimal numeric timestamp varchar
+            abs array_agg avg cast ceil char_length coalesce concat concat_ws convert count curdate current_database current_schema
+            current_timestamp database date date_add date_format date_sub date_trunc datediff day dense_rank extract find_in_set floor
+            greatest group_concat if ifnull instr json_extract lag lead least left length locate lower max min month now nullif
+            position rank replace right round row_number string_agg substr substring sum to_char trim upper version year""");
+
+    static SqlEffect of(String sql) {
+        String previous = null;
+        boolean begun = false;
+        boolean ended = false;
+        int at = 0;
+        while (at < sql.length()) {
+            char c = sql.charAt(at);
+            int end = endOfToken(sql, at);
+            if (end < 0) {
+                return UNKNOWN;
+            }
+            if (Character.isWhitespace(c) || sql.startsWith("/*", at) || sql.startsWith("--", at)) {
+                at = end;
+                continue;
+            }
+            String word = isWordPart(c) ? sql.substring(at, end).toLowerCase(Locale.ROOT) : null;
+            if (!begun && c != '(') {
+                if (word == null || !READS.contains(word)) {
+                    return word != null && WRITES.contains(word) ? WRITE : UNKNOWN;
+                }
+                begun = true;
+            }
+            if (ended
+                    || (word != null && NOT_IN_READS.contains(word))
+                    || (c == '(' && previous != null && !BEFORE_PARENTHESIS.contains(previous))) {
+                return UNKNOWN;
+            }
+            ended = c == ';';
+            previous = c == '"' || c == '`' ? "" : word;
+            at = end;
+        }
+        return begun ? READ : UNKNOWN;
+    }
+
+    /** The greater of two effects. */
+    SqlEffect and(SqlEffect other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** Negative for text that is unterminated, or that the supported databases would split differently. */
+    private static int endOfToken(String sql, int start) {
+        char c = sql.charAt(start);
+        if (c == '\'' || c == '"' || c == '`') {
+            int close = sql.indexOf(c, start + 1);
+            return close < 0 || sql.charAt(close - 1) == '\\' ? -1 : close + 1;
+        }
+        if (sql.startsWith("/*", start)) {
+            int close = sql.indexOf("*/", start + 2);
+            boolean isExecuted = sql.startsWith("/*!", start) || sql.startsWith("/*M!", start);
+            return close < 0 || isExecuted || sql.lastIndexOf("/*", close) != start ? -1 : close + 2;
+        }
+        if (sql.startsWith("--", start)) {
+            int newline = sql.indexOf('\n', start);
+            return !sql.startsWith("-- ", start) ? -1 : newline < 0 ? sql.length() : newline;
+        }
+        if (c == '#' || c == '$') {
+            return -1;
+        }
+        int end = start + 1;
+        while (isWordPart(c) && end < sql.length() && isWordPart(sql.charAt(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    private static boolean isWordPart(char c) {
+        return c == '_' || c > Byte.MAX_VALUE || Character.isLetterOrDigit(c);
+    }
+
+    private static Set<String> words(String text) {
+        return Set.of(text.split("\\s+", -1));
+    }
+}

@@ -1,0 +1,67 @@
+package io.distlock.spring;
+
+import java.util.List;
+import java.util.Optional;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Tells locks that the writes of this thread become visible only with a distributed transaction, whatever local transactions commit before
+ * then. Bound as a transaction resource, with this type as its key. Confined to the thread.
+ */
+public interface DeferredCommit {
+
+    /** Whether this thread has a transaction whose end can be observed: a local one, or the distributed one that its writes join. */
+    static boolean isTransactionActive() {
+        return isSpringTransactionActive() || joining().isPresent();
+    }
+
+    /** The synchronizations of the {@linkplain #isTransactionActive active transaction}. */
+    static List<TransactionSynchronization> activeSynchronizations() {
+        return withoutSpringTransaction()
+                .map(DeferredCommit::synchronizations)
+                .orElseGet(TransactionSynchronizationManager::getSynchronizations);
+    }
+
+    /** Adds a synchronization to the {@linkplain #isTransactionActive active transaction}. */
+    static void register(TransactionSynchronization synchronization) {
+        withoutSpringTransaction()
+                .ifPresentOrElse(
+                        commit -> commit.add(synchronization),
+                        () -> TransactionSynchronizationManager.registerSynchronization(synchronization));
+    }
+
+    /** Whether a transaction is a local one whose commit makes nothing visible. */
+    static boolean isDeferred(TransactionExecution transaction) {
+        return bound().filter(commit -> commit.defers(transaction)).isPresent();
+    }
+
+    /** Whether work that begins now belongs to the distributed transaction. */
+    boolean isJoining();
+
+    boolean defers(TransactionExecution transaction);
+
+    /** Those that were {@linkplain #add added}. */
+    List<TransactionSynchronization> synchronizations();
+
+    /** Adds a synchronization to the distributed transaction while Spring has no transaction on the thread. */
+    void add(TransactionSynchronization synchronization);
+
+    private static boolean isSpringTransactionActive() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    private static Optional<DeferredCommit> withoutSpringTransaction() {
+        return isSpringTransactionActive() ? Optional.empty() : joining();
+    }
+
+    private static Optional<DeferredCommit> joining() {
+        return bound().filter(DeferredCommit::isJoining);
+    }
+
+    private static Optional<DeferredCommit> bound() {
+        return Optional.ofNullable((DeferredCommit) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+    }
+}

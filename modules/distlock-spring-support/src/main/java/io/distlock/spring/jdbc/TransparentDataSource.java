@@ -1,0 +1,4 @@
+package io.distlock.spring.jdbc;
+
+/** Marks a proxy that connects to the same database as its target. */
+public interface TransparentDataSource {}

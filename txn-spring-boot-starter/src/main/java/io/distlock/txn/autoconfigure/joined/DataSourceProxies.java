@@ -1,0 +1,84 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.spring.jdbc.DataSourceKind;
+import io.distlock.spring.jdbc.TransparentDataSource;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.util.ClassUtils;
+
+/** Creates the proxies of pools and routers. A proxy has the class of its target, so injection by that type keeps working. */
+final class DataSourceProxies {
+
+    /** Provides the connections inside a distributed transaction. */
+    interface Connections {
+        Connection get(JoinedTransaction transaction) throws SQLException;
+    }
+
+    private DataSourceProxies() {}
+
+    /** @param database null for a router */
+    static DataSource create(DataSource target, @Nullable JoinedDatabase database, Connections connections) {
+        ProxyFactory factory = new ProxyFactory(target);
+        factory.addInterface(TransparentDataSource.class);
+        int modifiers = target.getClass().getModifiers();
+        factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
+        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(
+                (MethodInterceptor) invocation -> invoke(invocation, database, connections));
+        advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
+        factory.addAdvisor(advisor);
+        factory.setFrozen(true); // other methods then call the target directly
+        return (DataSource) factory.getProxy(ClassUtils.getDefaultClassLoader());
+    }
+
+    /** Whether a wrapper, such as that of p6spy, gets its connections from a data source that has a proxy. */
+    static boolean isInFrontOfProxy(DataSource wrapper) {
+        return isWrapperFor(wrapper, JoinedDatabase.class) || DataSourceKind.leadsToTransparentProxy(wrapper);
+    }
+
+    static Optional<JoinedDatabase> databaseBehind(DataSource dataSource) {
+        try {
+            return isWrapperFor(dataSource, JoinedDatabase.class)
+                    ? Optional.of(dataSource.unwrap(JoinedDatabase.class))
+                    : Optional.empty();
+        } catch (SQLException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isWrapperFor(DataSource dataSource, Class<?> type) {
+        try {
+            return dataSource.isWrapperFor(type);
+        } catch (SQLException | RuntimeException notImplemented) {
+            return false;
+        }
+    }
+
+    private static @Nullable Object invoke(
+            MethodInvocation invocation, @Nullable JoinedDatabase database, Connections connections) throws Throwable {
+        String method = invocation.getMethod().getName();
+        @Nullable Object[] arguments = invocation.getArguments();
+        if (!method.equals("getConnection")) {
+            if (database == null || arguments[0] != JoinedDatabase.class) {
+                return invocation.proceed();
+            }
+            return method.equals("unwrap") ? database : Boolean.TRUE;
+        }
+        JoinedTransaction transaction = JoinedTransaction.current().orElse(null);
+        if (transaction == null) {
+            return invocation.proceed();
+        }
+        if (arguments.length > 0) {
+            transaction.connectionWithArguments();
+            return invocation.proceed();
+        }
+        return connections.get(transaction);
+    }
+}

@@ -1,0 +1,144 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * The synchronizations that wait for the outcome of a distributed transaction while Spring does not hold them. They are registered with it
+ * when it ends. Confined to its thread.
+ */
+final class DeferredCallbacks {
+
+    /** Those of locks that were acquired while Spring had no transaction. */
+    private final List<TransactionSynchronization> added = new ArrayList<>();
+
+    /** Those of committed local transactions, whose before-callbacks have run. */
+    private final List<TransactionSynchronization> deferred = new ArrayList<>();
+
+    List<TransactionSynchronization> added() {
+        return List.copyOf(added);
+    }
+
+    void add(TransactionSynchronization synchronization) {
+        added.add(synchronization);
+    }
+
+    /** Ignores one that equals an earlier one. */
+    void defer(TransactionSynchronization synchronization) {
+        if (!deferred.contains(synchronization)) {
+            deferred.add(synchronization);
+        }
+    }
+
+    /** Takes the after-callbacks of a local transaction, with the resources that they would have unbound at its completion. */
+    void takeFromThread(Predicate<TransactionSynchronization> filter, Set<Object> boundBefore) {
+        List<TransactionSynchronization> taken = Synchronizations.take(filter.and(Synchronizations::followsOutcome));
+        Map<Object, Object> resources = new HashMap<>();
+        if (!taken.stream().allMatch(DeferredCallbacks::isOfLock)) {
+            resources.putAll(TransactionSynchronizationManager.getResourceMap());
+            resources.keySet().removeAll(boundBefore);
+            resources.keySet().forEach(TransactionSynchronizationManager::unbindResource);
+        }
+        taken.forEach(one -> deferred.add(isOfLock(one) ? one : new Deferred(one, resources)));
+    }
+
+    /** Independent work begins, whose commits must not concern the locks of the distributed transaction. */
+    void suspend() {
+        locks().forEach(TransactionSynchronization::suspend);
+    }
+
+    void resume() {
+        locks().forEach(TransactionSynchronization::resume);
+    }
+
+    void registerAdded() {
+        added.forEach(TransactionSynchronizationManager::registerSynchronization);
+        added.clear();
+    }
+
+    /** Called after the before-callbacks of the distributed transaction. Locks are released last. */
+    void registerDeferred() {
+        List<TransactionSynchronization> waiting = List.copyOf(deferred);
+        deferred.clear();
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) { // Spring has given up, so this is a rollback
+            TransactionSynchronizationUtils.invokeAfterCompletion(
+                    new ArrayList<>(waiting), TransactionSynchronization.STATUS_ROLLED_BACK);
+        } else if (!waiting.isEmpty()) {
+            Synchronizations.replace(
+                    Stream.concat(TransactionSynchronizationManager.getSynchronizations().stream(), waiting.stream())
+                            .sorted(Comparator.comparing(DeferredCallbacks::isOfLock))
+                            .toList());
+        }
+    }
+
+    private Stream<TransactionSynchronization> locks() {
+        return Stream.concat(added.stream(), deferred.stream()).filter(DeferredCallbacks::isOfLock);
+    }
+
+    private static boolean isOfLock(TransactionSynchronization synchronization) {
+        return SynchronizationKind.LOCK.matches(synchronization);
+    }
+
+    /**
+     * Binds the resources of a local transaction around each of its callbacks, because another one may have used the same keys since. It is
+     * compared by identity, so that Spring calls a synchronization once for each transaction that registered it.
+     */
+    private static final class Deferred implements TransactionSynchronization {
+
+        private final TransactionSynchronization synchronization;
+        private final Map<Object, Object> resources;
+
+        Deferred(TransactionSynchronization synchronization, Map<Object, Object> resources) {
+            this.synchronization = synchronization;
+            this.resources = resources;
+        }
+
+        @Override
+        public int getOrder() {
+            return synchronization.getOrder();
+        }
+
+        @Override
+        public void afterCommit() {
+            run(synchronization::afterCommit);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            run(() -> synchronization.afterCompletion(status));
+        }
+
+        private void run(Runnable callback) {
+            Map<Object, Object> others = unbind();
+            resources.forEach(TransactionSynchronizationManager::bindResource);
+            try {
+                callback.run();
+            } finally {
+                resources.keySet().retainAll(unbind().keySet());
+                others.forEach(TransactionSynchronizationManager::bindResource);
+            }
+        }
+
+        private Map<Object, Object> unbind() {
+            Map<Object, Object> unbound = new HashMap<>();
+            for (Object key : resources.keySet()) {
+                Object resource = TransactionSynchronizationManager.unbindResourceIfPossible(key);
+                if (resource != null) {
+                    unbound.put(key, resource);
+                }
+            }
+            return unbound;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
+import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.ServiceList;
+import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
+import io.distlock.txn.autoconfigure.xa.ForcedCommitVerifier;
+import io.distlock.txn.autoconfigure.xa.LocalXaBranches;
+import io.distlock.txn.autoconfigure.xa.XaProperties;
+import io.distlock.txn.autoconfigure.xa.XaResources;
+import io.distlock.txn.autoconfigure.xa.XaServerChecks;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+
+/** Auto-configuration of joined connections, which {@code distlock.txn.services} selects unless JTA is enabled. */
+@AutoConfiguration(after = DistributedTransactionAutoConfiguration.class)
+@ConditionalOnClass({DataSourceUtils.class, EmbeddedDatabaseConnection.class})
+@ConditionalOnBean(TransactionEngines.class)
+@Conditional(JoinedConnectionsAutoConfiguration.OnJoinedConnectionsCondition.class)
+@EnableConfigurationProperties(XaProperties.class)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+public final class JoinedConnectionsAutoConfiguration {
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static JoinedDataSources joinedDataSources() {
+        return new JoinedDataSources();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static JoinedManagers joinedTransactionManagers() {
+        return new JoinedManagers();
+    }
+
+    @Bean
+    XaResources xaResources(JoinedDataSources dataSources) {
+        return dataSources.resources();
+    }
+
+    @Bean
+    JoinedConnections.Factory joinedConnections(
+            JoinedManagers managers,
+            LocalTransactionProxies limits,
+            DistributedTransactionProperties properties,
+            Environment environment) {
+        JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
+                managers,
+                limits::limitOf,
+                new LockWaitLimit(properties.lockWait()),
+                new JoinedWarnings(ServiceList.atomicity(environment)));
+        return (transaction, suspendsLocal) -> new JoinedTransaction(transaction, setup, suspendsLocal);
+    }
+
+    @Bean
+    LocalXaBranches localXaBranches(XaResources resources, JoinedDataSources dataSources, Environment environment) {
+        return new LocalXaBranches(
+                resources,
+                dataSources::markerDatabase,
+                SchemaInitialization.of(
+                        environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED));
+    }
+
+    @Bean
+    ForcedCommitVerifier xaForcedCommitVerifier(XaResources resources, DistributedTransactionProperties properties) {
+        return new ForcedCommitVerifier(resources, properties.recovery());
+    }
+
+    @Bean
+    XaServerChecks xaServerChecks(
+            XaProperties properties,
+            XaResources resources,
+            JoinedDataSources dataSources,
+            TransactionEngines engines,
+            Environment environment) {
+        return new XaServerChecks(properties, resources, engines, dataSources::carriesDecisions, environment);
+    }
+
+    static final class OnJoinedConnectionsCondition extends SpringBootCondition {
+
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return ServiceList.joinConnections(context.getEnvironment())
+                    ? ConditionOutcome.match("distlock.txn.services is set")
+                    : ConditionOutcome.noMatch("distlock.txn.services is not set, JTA is enabled, or local work is disabled");
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.spring.jdbc.DataSourceKind;
+import io.distlock.spring.jdbc.TransparentDataSource;
+import io.distlock.txn.autoconfigure.local.Route;
+import io.distlock.txn.autoconfigure.xa.LocalXaBranches;
+import io.distlock.txn.autoconfigure.xa.XaProperties;
+import io.distlock.txn.autoconfigure.xa.XaResources;
+import io.distlock.txn.spi.DecisionLog;
+import io.distlock.txn.xa.JoinedPool;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Puts a proxy around each physical pool of the application, below its routers and wrappers. Outside a distributed transaction, the proxy
+ * returns the pool's own connections. Thread-safe.
+ */
+final class JoinedDataSources
+        implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
+
+    private final List<JoinedDatabase> databases = new CopyOnWriteArrayList<>();
+
+    /** What replaces each data source that was seen, so that a pool behind several routers has one participant. */
+    private final Map<DataSource, DataSource> replacements = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    private final Set<DataSource> exempt = Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final SingletonSupplier<XaProperties> properties = SingletonSupplier.of(this::bindProperties);
+    private final SingletonSupplier<XaResources> resources = SingletonSupplier.of(this::createResources);
+
+    private @Nullable ConfigurableListableBeanFactory beans;
+    private @Nullable Environment environment;
+
+    @Override
+    public void setBeanFactory(BeanFactory beanFactory) {
+        this.beans = (ConfigurableListableBeanFactory) beanFactory;
+    }
+
+    @Override
+    public void setEnvironment(Environment environment) {
+        this.environment = environment;
+    }
+
+    /** Precedes post-processors that decorate a pool, such as those of p6spy and tracing libraries. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        // A scoped target can be replaced, so its proxy joins instead.
+        if (!(bean instanceof DataSource dataSource) || ScopedProxyUtils.isScopedTarget(name)) {
+            return bean;
+        }
+        if (properties.obtain().nonXaDataSources().contains(name)) {
+            exempt.add(dataSource);
+            return bean;
+        }
+        return join(dataSource, name);
+    }
+
+    @Override
+    public void destroy() {
+        databases.forEach(JoinedDatabase::close);
+    }
+
+    XaResources resources() {
+        return resources.obtain();
+    }
+
+    boolean carriesDecisions(String name, DecisionLog log) {
+        return databases.stream()
+                .anyMatch(database ->
+                        database.name().equals(name) && database.carrierOf(log).isPresent());
+    }
+
+    /** Whether the work of a transaction manager with this data source is meant to stay outside distributed transactions. */
+    boolean isExempt(DataSource dataSource) {
+        return properties.obtain().nonXaDataSources().stream()
+                .anyMatch(name -> beans().containsBean(name) && beans().getBean(name).equals(dataSource));
+    }
+
+    /** Prefers a database in which this thread's call has written, because its marker then needs no further branch. */
+    Optional<LocalXaBranches.Database> markerDatabase() {
+        List<JoinedPool> used = JoinedTransaction.current().orElseThrow().work().poolsWithWork();
+        return databases.stream()
+                .min(Comparator.comparing((JoinedDatabase database) -> !used.contains(database.pool()))
+                        .thenComparing(database -> !isPrimary(database)))
+                .map(database -> new LocalXaBranches.Database(
+                        database.pool().participant(),
+                        () -> JoinedTransaction.current().orElseThrow().work().getBranchConnection(database.pool()),
+                        database.target()));
+    }
+
+    private boolean isPrimary(JoinedDatabase database) {
+        DataSource primary =
+                databases.size() == 1 ? null : beans().getBeanProvider(DataSource.class).getIfUnique();
+        return primary != null && database.isBehind(primary);
+    }
+
+    private DataSource join(DataSource dataSource, String name) {
+        DataSource known = replacements.get(dataSource);
+        if (known != null || dataSource instanceof TransparentDataSource || exempt.contains(dataSource)) {
+            return Objects.requireNonNullElse(known, dataSource);
+        }
+        DataSource replacement = replace(dataSource, name);
+        replacements.put(dataSource, replacement);
+        return replacement;
+    }
+
+    private DataSource replace(DataSource dataSource, String name) {
+        if (dataSource instanceof DelegatingDataSource wrapper
+                && wrapper.getTargetDataSource() != null
+                && !(wrapper instanceof ScopedObject)) {
+            wrapper.setTargetDataSource(join(wrapper.getTargetDataSource(), name));
+            return wrapper;
+        }
+        if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
+            targetsOf(dataSource).forEach((key, target) -> join(target, name + "." + key));
+            return DataSourceProxies.create(dataSource, null, transaction -> connectThrough(dataSource, name));
+        }
+        if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {
+            return dataSource;
+        }
+        JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
+        databases.add(database);
+        return DataSourceProxies.create(dataSource, database, transaction -> transaction.getConnection(database));
+    }
+
+    /** Recovery has to know every database from the start, so a later target cannot join. */
+    private Connection connectThrough(DataSource router, String name) throws SQLException {
+        DataSource target = Route.targetOf(router);
+        DataSource replacement = replacements.get(target);
+        if (replacement == null && !(target instanceof TransparentDataSource) && !exempt.contains(target)) {
+            JoinedTransaction.current().orElseThrow().unknownRoute(name);
+        }
+        return Objects.requireNonNullElse(replacement, target).getConnection();
+    }
+
+    /** The other known router, that of dynamic-datasource, has a public {@code getDataSources()}. */
+    private static Map<String, DataSource> targetsOf(DataSource router) {
+        Map<String, DataSource> targets = new TreeMap<>();
+        Object found;
+        if (router instanceof AbstractRoutingDataSource spring) {
+            found = spring.getResolvedDataSources();
+        } else {
+            Method getter = ClassUtils.getMethodIfAvailable(router.getClass(), "getDataSources");
+            found = getter == null ? null : ReflectionUtils.invokeMethod(getter, router);
+        }
+        if (found instanceof Map<?, ?> map) {
+            map.forEach((key, target) -> targets.put(String.valueOf(key), (DataSource) target));
+        }
+        Map<String, DataSource> ordered = new LinkedHashMap<>(targets);
+        if (router instanceof AbstractRoutingDataSource spring && spring.getResolvedDefaultDataSource() != null) {
+            ordered.putIfAbsent("(default)", spring.getResolvedDefaultDataSource());
+        }
+        return ordered;
+    }
+
+    private XaResources createResources() {
+        return XaResources.of(properties.obtain(), Objects.requireNonNull(environment), beans());
+    }
+
+    /** A data source can be created before the properties bean can. */
+    private XaProperties bindProperties() {
+        return Binder.get(Objects.requireNonNull(environment)).bindOrCreate("distlock.txn.xa", XaProperties.class);
+    }
+
+    /** Records which beans lead to one pool, once other post-processors have decorated them. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans().getBeanNamesForType(DataSource.class, false, false)) {
+            if (!DataSourceKind.of(name, beans()).isVariable()) {
+                DataSource bean = beans().getBean(name, DataSource.class);
+                DataSourceProxies.databaseBehind(bean).ifPresent(database -> database.addFront(bean));
+            }
+        }
+    }
+
+    private ConfigurableListableBeanFactory beans() {
+        return Objects.requireNonNull(beans);
+    }
+}

@@ -1,0 +1,96 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.spring.jdbc.ReservedPool;
+import io.distlock.txn.autoconfigure.xa.XaProperties;
+import io.distlock.txn.autoconfigure.xa.XaResources;
+import io.distlock.txn.log.jdbc.JdbcDecisionLog;
+import io.distlock.txn.spi.DecisionLog;
+import io.distlock.txn.xa.JoinedPool;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.springframework.util.function.SingletonSupplier;
+
+/** One physical pool of the application, as an XA resource. Thread-safe. */
+final class JoinedDatabase implements AutoCloseable {
+
+    private static final String SESSIONS = "distlock-txn-sessions";
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String name;
+    private final DataSource target;
+    private final JoinedPool pool;
+    private final SingletonSupplier<Optional<ReservedPool>> reserved;
+    private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
+
+    /** The beans that always connect to this pool. */
+    private final List<DataSource> fronts = new CopyOnWriteArrayList<>();
+
+    private final boolean carriesDecisions;
+
+    private volatile boolean hasOpenedSession;
+
+    JoinedDatabase(String name, DataSource target, XaResources resources, XaProperties properties) {
+        this.name = name;
+        this.target = target;
+        this.carriesDecisions = properties.carryDecisions();
+        this.reserved =
+                SingletonSupplier.of(() -> ReservedPool.like(target, SESSIONS, properties.sessions(), SESSION_TIMEOUT));
+        this.pool = new JoinedPool(resources.register(name, JoinedPool.sessionsOf(this::openSession), false), target);
+    }
+
+    String name() {
+        return name;
+    }
+
+    DataSource target() {
+        return target;
+    }
+
+    JoinedPool pool() {
+        return pool;
+    }
+
+    AtomicBoolean warnedOfSiblings() {
+        return warnedOfSiblings;
+    }
+
+    void addFront(DataSource bean) {
+        fronts.add(bean);
+    }
+
+    /** The first bean that connects to this pool, by which other parts of distlock know it. */
+    DataSource front() {
+        return fronts.isEmpty() ? target : fronts.get(0);
+    }
+
+    boolean isBehind(DataSource bean) {
+        return fronts.contains(bean);
+    }
+
+    /** The log, if a local transaction of this pool can record its decisions. */
+    Optional<JdbcDecisionLog> carrierOf(DecisionLog log) {
+        return carriesDecisions && log instanceof JdbcDecisionLog jdbc && fronts.stream().anyMatch(jdbc::livesIn)
+                ? Optional.of(jdbc)
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        pool.participant().close();
+        if (hasOpenedSession) {
+            reserved.obtain().ifPresent(ReservedPool::close);
+        }
+    }
+
+    /** Phase two must not wait for a pool that is exhausted by the calls which it would unblock. */
+    private Connection openSession() throws SQLException {
+        hasOpenedSession = true;
+        return reserved.obtain().map(ReservedPool::dataSource).orElse(target).getConnection();
+    }
+}

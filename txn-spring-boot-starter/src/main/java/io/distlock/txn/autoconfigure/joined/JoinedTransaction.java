@@ -1,0 +1,266 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.spring.DeferredCommit;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.local.HibernateSessions;
+import io.distlock.txn.autoconfigure.local.JoinedWorkLimit;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
+import io.distlock.txn.autoconfigure.xa.SiblingGuard;
+import io.distlock.txn.log.jdbc.JdbcDecisionLog;
+import io.distlock.txn.spi.LocalBranch;
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.JoinedWork;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Connects the application's pools and transaction managers with one distributed transaction. Confined to its thread. */
+final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, DeferredCommit {
+
+    /** What all transactions share. */
+    record Setup(
+            JoinedManagers managers,
+            Function<DataSource, JoinedWorkLimit> limits,
+            LockWaitLimit lockWait,
+            JoinedWarnings warnings) {}
+
+    private static final Scope NOTHING = () -> {};
+
+    private final ThreadTransaction thread;
+    private final Transaction transaction;
+    private final Setup setup;
+    private final JoinedWork work;
+    private final DeferredCallbacks callbacks = new DeferredCallbacks();
+    private final LocalTransactions locals;
+    private final Map<JoinedPool, JoinedDatabase> used = new HashMap<>();
+    private final List<Runnable> permits = new ArrayList<>();
+    private final Scope enclosing;
+
+    private Scope suspension = NOTHING;
+    private boolean isBound;
+    private boolean isEnding;
+
+    JoinedTransaction(ThreadTransaction thread, Setup setup, boolean suspendsLocal) {
+        this.thread = thread;
+        this.transaction = thread.transaction();
+        this.setup = setup;
+        this.work = new JoinedWork(transaction, this);
+        this.locals = new LocalTransactions(transaction, work, callbacks, setup.warnings(), this::acceptsWork);
+        setup.lockWait().of(transaction.id()).ifPresent(work.lockWaits()::limitAcrossServices);
+        this.enclosing = suspendsLocal ? setup.managers().suspendLocalTransactions() : NOTHING;
+        bind();
+    }
+
+    /** Costs one thread-local read if there is none. */
+    static Optional<JoinedTransaction> current() {
+        return Optional.ofNullable((JoinedTransaction) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+    }
+
+    JoinedWork work() {
+        return work;
+    }
+
+    LocalTransactions locals() {
+        return locals;
+    }
+
+    Connection getConnection(JoinedDatabase database) throws SQLException {
+        JoinedPool pool = database.pool();
+        if (isJoining()) {
+            JoinedWorkLimit limit = setup.limits().apply(database.front());
+            if (SiblingGuard.findsSiblings(thread, pool.participant(), limit::size, database.warnedOfSiblings())) {
+                work.lockWaits().limit(SiblingGuard.LOCK_WAIT);
+            }
+            permits.add(limit.enter(transaction.remaining()));
+        }
+        used.put(pool, database);
+        return work.getConnection(pool);
+    }
+
+    void unknownRoute(String router) {
+        if (isJoining()) {
+            setup.warnings().unknownRoute(transaction, router);
+        }
+    }
+
+    void connectionWithArguments() {
+        if (isJoining()) {
+            setup.warnings().connectionWithArguments(transaction);
+        }
+    }
+
+    // -- for connections
+
+    @Override
+    public boolean isJoining() {
+        return locals.isJoining();
+    }
+
+    @Override
+    public boolean leavesCommitsToTransaction() {
+        return locals.isInDistributedMethod();
+    }
+
+    @Override
+    public void beforeStatement() {
+        locals.beforeStatement();
+    }
+
+    @Override
+    public Optional<JdbcDecisionLog> logIn(JoinedPool pool) {
+        JoinedDatabase database = used.get(pool);
+        return database != null && thread.isCoordinated()
+                ? database.carrierOf(thread.engine().log())
+                : Optional.empty();
+    }
+
+    @Override
+    public void enlist(LocalBranch branch) {
+        thread.engine().engine().enlist(transaction, branch);
+    }
+
+    @Override
+    public void isolationIgnored(JoinedPool pool) {
+        setup.warnings().isolationIgnored(currentMethod(), pool.participant().name());
+    }
+
+    @Override
+    public Duration independentLockWait() {
+        return setup.lockWait().of(transaction.id()).orElse(SiblingGuard.LOCK_WAIT);
+    }
+
+    @Override
+    public void independentWorkTimedOut(JoinedPool pool) {
+        setup.warnings().blockedByOwnBranch(currentMethod(), transaction, pool.participant().name());
+    }
+
+    // -- for locks
+
+    @Override
+    public boolean defers(TransactionExecution execution) {
+        return locals.isJoined(execution);
+    }
+
+    @Override
+    public List<TransactionSynchronization> synchronizations() {
+        return callbacks.added();
+    }
+
+    @Override
+    public void add(TransactionSynchronization synchronization) {
+        callbacks.add(synchronization);
+    }
+
+    // -- for the distributed transaction manager
+
+    @Override
+    public void entered(DefaultTransactionStatus status) {
+        locals.enteredDistributed(status);
+    }
+
+    @Override
+    public void beforeCommit() {
+        locals.beforeLookup();
+    }
+
+    @Override
+    public Scope enterHandler() {
+        SavedSynchronizations saved = SavedSynchronizations.save();
+        Scope hidden = locals.hide();
+        return () -> {
+            hidden.close();
+            saved.restore();
+            callbacks.registerAdded();
+        };
+    }
+
+    @Override
+    public boolean isUntouched() {
+        return !work.hasWritten() && work.otherBranches() == 0;
+    }
+
+    @Override
+    public boolean isBypassed() {
+        return locals.isIndependent();
+    }
+
+    @Override
+    public void suspend() {
+        unbind();
+        callbacks.suspend();
+        suspension = setup.managers().suspendLocalTransactions();
+    }
+
+    @Override
+    public void resume() {
+        suspension.close();
+        suspension = NOTHING;
+        callbacks.resume();
+        bind();
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void beforeCompletion() {
+        work.beforeCompletion();
+    }
+
+    @Override
+    public void ending() {
+        isEnding = true;
+        callbacks.registerDeferred();
+    }
+
+    @Override
+    public void ended() {
+        permits.forEach(Runnable::run);
+        permits.clear();
+    }
+
+    @Override
+    public void closed() {
+        ended();
+        unbind();
+        enclosing.close();
+    }
+
+    private static String currentMethod() {
+        return Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionName(), "A local transaction");
+    }
+
+    private boolean acceptsWork() {
+        return isBound && !isEnding && !RunningStep.isActive();
+    }
+
+    /** An open-in-view session would keep a connection that belongs to other work. */
+    private void bind() {
+        HibernateSessions.disconnectIdle();
+        TransactionSynchronizationManager.bindResource(DeferredCommit.class, this);
+        isBound = true;
+    }
+
+    private void unbind() {
+        isBound = false;
+        TransactionSynchronizationManager.unbindResourceIfPossible(DeferredCommit.class);
+        HibernateSessions.disconnectIdle();
+    }
+}

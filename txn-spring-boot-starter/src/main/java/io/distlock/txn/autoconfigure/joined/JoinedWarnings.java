@@ -1,0 +1,88 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.spring.ConfigurationException;
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+/** Reports work that joined connections cannot make atomic, or cannot run as declared. Thread-safe. */
+final class JoinedWarnings {
+
+    private static final Log logger = LogFactory.getLog(JoinedWarnings.class);
+
+    private final StrictMode atomicity;
+
+    /** For patterns that are often correct. */
+    private final StrictMode lenient = new StrictMode(false);
+
+    JoinedWarnings(StrictMode atomicity) {
+        this.atomicity = atomicity;
+    }
+
+    void isolationIgnored(String method, String database) {
+        atomicity.report(
+                logger,
+                "%s does not get its isolation level, because earlier work has begun the branch of '%s'."
+                        .formatted(method, database),
+                "Declare the level on a method that encloses all database work of the call, or in spring.datasource.hikari.transaction-isolation.");
+    }
+
+    void blockedByOwnBranch(String method, Transaction transaction, String database) {
+        lenient.report(
+                logger,
+                ("%s runs outside the transaction of %s, and timed out on a row lock. The likely holder is that transaction, whose earlier"
+                                + " work in '%s' has not committed yet.")
+                        .formatted(
+                                method,
+                                transaction instanceof IncomingCall ? "an incoming call" : transaction.options().name(),
+                                database),
+                "Use propagation REQUIRED if it changes the same rows.");
+    }
+
+    void unknownRoute(Transaction transaction, String router) {
+        escapes(
+                transaction,
+                "uses a target that was added to the routing DataSource '%s' after startup".formatted(router),
+                "Give the router all of its targets when it is created, because recovery has to know every database.");
+    }
+
+    void connectionWithArguments(Transaction transaction) {
+        escapes(
+                transaction,
+                "requests a connection with its own credentials or timeout",
+                "Call getConnection() without arguments, on a DataSource bean for those credentials.");
+    }
+
+    void foreignConnection(Transaction transaction, String manager) {
+        escapes(
+                transaction,
+                "commits work of '%s' on a connection that has not joined it".formatted(manager),
+                "Declare the connection pool as a DataSource bean, and obtain the connection inside the transaction. If the work is"
+                        + " meant to be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers.");
+    }
+
+    void unobservedManager(Transaction transaction) {
+        lenient.report(
+                logger,
+                ("Transaction '%s' runs SQL under a transaction manager that is not a bean with a DataSource. The SQL joins it even with"
+                                + " REQUIRES_NEW, and that manager's after-commit callbacks run before the outcome is known.")
+                        .formatted(transaction.options().name()),
+                "Declare the manager of the database as a bean, and use it for this work.");
+    }
+
+    /** Also dooms the transaction, because the application may catch the exception. */
+    private void escapes(Transaction transaction, String what, String remedy) {
+        try {
+            atomicity.report(
+                    logger,
+                    "Transaction '%s' %s, so a rollback does not undo that work."
+                            .formatted(transaction.options().name(), what),
+                    remedy);
+        } catch (ConfigurationException e) {
+            transaction.setRollbackOnly(e);
+            throw e;
+        }
+    }
+}

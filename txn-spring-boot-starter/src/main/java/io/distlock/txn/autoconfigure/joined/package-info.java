@@ -1,0 +1,9 @@
+/**
+ * Lets the application's own connection pools and transaction managers join distributed transactions, without JTA.
+ *
+ * <p>API: {@link JoinedConnectionsAutoConfiguration}; the rest may change.
+ */
+@NullMarked
+package io.distlock.txn.autoconfigure.joined;
+
+import org.jspecify.annotations.NullMarked;
