@@ -153,9 +153,9 @@ final class PermitSearch {
                 return;
             }
             boolean allUnknown = failures.stream()
-                    .allMatch(thrown -> !(causeOf(Waits.<@Nullable Throwable>join(thrown)) instanceof LockNotAcquiredException));
+                    .allMatch(thrown -> !(causeOf(thrown.getNow(null)) instanceof LockNotAcquiredException));
             if (allUnknown || refused) {
-                giveUp(causeOf(Waits.<@Nullable Throwable>join(failures.get(0))));
+                giveUp(causeOf(failures.get(0).getNow(null)));
             } else {
                 watch();
             }

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Warns about a try in a database that {@link DatabaseRouting#all} does not list. It never rejects the try, even in strict mode, because
@@ -22,8 +21,8 @@ final class ListedDatabases {
     private final Consumer<String> log;
 
     // Both sets accept null, which many routing data sources use as the key of their default target.
-    private final Set<@Nullable String> reported = Collections.synchronizedSet(new HashSet<>());
-    private volatile Set<@Nullable String> listed = new HashSet<>(); // replaced, never modified
+    private final Set<String> reported = Collections.synchronizedSet(new HashSet<>());
+    private volatile Set<String> listed = new HashSet<>(); // replaced, never modified
 
     ListedDatabases(String participant, DatabaseRouting routing, Consumer<String> log) {
         this.participant = participant;
