@@ -32,6 +32,7 @@ enum SqlEffect {
         String previous = null;
         boolean begun = false;
         boolean ended = false;
+        boolean isQualified = false;
         int at = 0;
         while (at < sql.length()) {
             char c = sql.charAt(at);
@@ -56,7 +57,9 @@ enum SqlEffect {
                 return UNKNOWN;
             }
             ended = c == ';';
-            previous = c == '"' || c == '`' ? "" : word;
+            // A quoted or qualified name is not that of a built-in function.
+            previous = c == '"' || c == '`' || (word != null && isQualified) ? "" : word;
+            isQualified = c == '.';
             at = end;
         }
         return begun ? READ : UNKNOWN;
@@ -80,8 +83,12 @@ enum SqlEffect {
             return close < 0 || isExecuted || sql.lastIndexOf("/*", close) != start ? -1 : close + 2;
         }
         if (sql.startsWith("--", start)) {
-            int newline = sql.indexOf('\n', start);
-            return !sql.startsWith("-- ", start) ? -1 : newline < 0 ? sql.length() : newline;
+            int end = start;
+            while (end < sql.length() && sql.charAt(end) != '\n' && sql.charAt(end) != '\r') {
+                end++;
+            }
+            boolean endsEverywhere = !sql.startsWith("\r", end) || sql.startsWith("\r\n", end);
+            return sql.startsWith("-- ", start) && endsEverywhere ? end : -1;
         }
         if (c == '#' || c == '$') {
             return -1;

@@ -1,0 +1,144 @@
+package io.distlock.txn.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Mockito;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.jta.JtaTransactionManager;
+
+/** What {@code distlock.txn.services} selects, and how the detailed properties override it. */
+@ExtendWith(OutputCaptureExtension.class)
+class ServiceListTests {
+
+    private static final String SECRET = "0123456789abcdef0123456789abcdef";
+
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withUserConfiguration(Application.class)
+            .withPropertyValues("spring.application.name=order");
+
+    private final ApplicationContextRunner service = application.withPropertyValues(
+            "distlock.txn.services=order, stock",
+            "distlock.txn.secret=" + SECRET,
+            "distlock.txn.http.targets.order.url=http://localhost:1",
+            "distlock.txn.http.targets.stock.url=http://localhost:1");
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(IncompleteSettings.class);
+
+    @AfterEach
+    void resetLogger() {
+        logger.setLevel(null);
+    }
+
+    @Test
+    void selectsRemoteCallsTheServiceLogAndJoinedConnectionsWithoutJta() {
+        service.withClassLoader(new FilteredClassLoader("jakarta.transaction")).run(context -> {
+            DistributedTransactionProperties properties = context.getBean(DistributedTransactionProperties.class);
+
+            assertThat(properties.log().scope()).isEqualTo(LogScope.SERVICE);
+            assertThat(properties.lockWait()).hasSeconds(5);
+            assertThat(properties.toString()).doesNotContain(SECRET);
+            assertThat(context.getBean(BranchCaller.class).isTarget("stock")).isTrue();
+            assertThat(context)
+                    .hasSingleBean(JoinedConnections.Factory.class)
+                    .hasSingleBean(HikariDataSource.class)
+                    .hasSingleBean(JdbcTransactionManager.class);
+        });
+    }
+
+    @Test
+    void detailedPropertiesOverrideTheirPart() {
+        service.withPropertyValues(
+                        "distlock.txn.log.scope=shared", "distlock.txn.http.enabled=false", "distlock.txn.lock-wait=1s")
+                .run(context -> {
+                    DistributedTransactionProperties properties = context.getBean(DistributedTransactionProperties.class);
+
+                    assertThat(properties.log().scope()).isEqualTo(LogScope.SHARED);
+                    assertThat(properties.lockWait()).hasSeconds(1);
+                    assertThat(context).doesNotHaveBean(BranchCaller.class).hasSingleBean(JoinedConnections.Factory.class);
+                });
+    }
+
+    @Test
+    void jtaReplacesJoinedConnections() {
+        service.withPropertyValues("distlock.txn.xa.enabled=true", "distlock.txn.http.keys.current=another-" + SECRET)
+                .run(context -> assertThat(context)
+                        .hasSingleBean(JtaTransactionManager.class)
+                        .hasSingleBean(BranchCaller.class)
+                        .doesNotHaveBean(JoinedConnections.Factory.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "distlock.txn.services=order stock | distlock.txn.services contains 'order stock'",
+                "distlock.txn.services=order，stock | distlock.txn.services contains 'order，stock'",
+                "distlock.txn.services= | distlock.txn.secret is set, but distlock.txn.services is empty",
+                "distlock.txn.secret= | no secret is set",
+                "distlock.txn.secret=${MISSING_SECRET} | distlock.txn.secret has the placeholder",
+                "distlock.txn.http.secret=another-0123456789abcdef0123456789abcdef | have different values",
+                "distlock.txn.http.services=account | have different values",
+                "distlock.txn.log.type=zookeeper | keeps the log in the service's database"
+            })
+    void contradictoryOrIncompleteSettingsFail(String property, String message) {
+        service.withPropertyValues(property)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+    }
+
+    @Test
+    void incompleteReleasedSettingsWarn(CapturedOutput output) {
+        logger.setLevel(Level.WARN);
+
+        application
+                .withPropertyValues("distlock.strict=true", "distlock.txn.http.services=order, stock")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains("distlock.txn.http.services is set, but distlock.txn.http.enabled is not");
+    }
+
+    @Test
+    void anotherDatabaseFailsAndNamesJta() throws SQLException {
+        DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
+        Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
+        ApplicationContextRunner withOracle = service.withBean("reports", DataSource.class, () -> oracle)
+                .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true", "spring.sql.init.mode=never");
+
+        withOracle.run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOfSatisfying(TransactionConfigurationException.class, failure -> {
+                    assertThat(failure).hasMessageContaining("'reports' is not supported: Oracle");
+                    assertThat(failure.action()).contains("distlock.txn.xa.enabled=true");
+                }));
+        withOracle
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=reports")
+                .run(context -> assertThat(context.getBean("reports")).isSameAs(oracle));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration(
+            exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class},
+            excludeName = "org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration")
+    static class Application {}
+}
