@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.settings.ConditionalOnSwitch;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,6 +21,7 @@ import org.springframework.core.env.Environment;
             "org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration",
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
         })
+@ConditionalOnSwitch("distlock.txn.xa.enabled")
 @ConditionalOnClass({XADataSourceWrapper.class, HikariDataSource.class})
 @ConditionalOnBean(XaResources.class)
 public final class DistributedTransactionXaJdbcAutoConfiguration {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -18,6 +19,7 @@ import org.springframework.context.annotation.Bean;
             "org.springframework.boot.activemq.autoconfigure.ActiveMQAutoConfiguration",
             "org.springframework.boot.jms.autoconfigure.JmsAutoConfiguration"
         })
+@ConditionalOnSwitch("distlock.txn.xa.enabled")
 @ConditionalOnClass({XAConnectionFactoryWrapper.class, JmsPoolXAConnectionFactory.class})
 @ConditionalOnBean(XaResources.class)
 public final class DistributedTransactionXaJmsAutoConfiguration {
