@@ -29,6 +29,10 @@ import org.springframework.transaction.annotation.Transactional;
  *
  * <p>With Spring's {@code @Commit} a test commits. Participants commit their tries at once, and cancel them at
  * the end; so they do not see what the test itself has written and not committed.
+ *
+ * <p>If {@code distlock.txn.services} is set, the service runs alone. Its calls carry no transaction, so it needs no secret, and mocks or
+ * HTTP stubs can replace other services. If H2 is on the classpath, an in-memory database replaces {@code spring.datasource.url}. The test's
+ * own properties take precedence, and {@code spring.test.database.replace=none} keeps the configured database.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
