@@ -86,6 +86,7 @@ public final class MicroservicesDemo {
         order.restart();
         order.awaitStart();
         reportWhenComplete("Recovery");
+        reportWhenComplete("Retry: the same order, " + buy(order, 3, 1));
     }
 
     private void payByCard(Instance order) throws IOException, InterruptedException {

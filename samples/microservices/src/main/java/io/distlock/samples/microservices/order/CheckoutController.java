@@ -31,7 +31,7 @@ class CheckoutController {
 
     @PostMapping("/checkouts")
     @DistributedTransaction
-    public void checkOut(@RequestBody OrderController.Order order) {
+    public void checkOut(@RequestBody Order order) {
         jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")
                 .params(order.id(), order.customer(), order.item(), order.quantity(), order.amount())
                 .update();

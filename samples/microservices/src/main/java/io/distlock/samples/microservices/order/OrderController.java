@@ -1,44 +1,38 @@
 package io.distlock.samples.microservices.order;
 
 import feign.FeignException;
-import io.distlock.txn.DistributedTransaction;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
 @RestController
 class OrderController {
 
-    private final JdbcClient jdbc;
-    private final StockClient stock;
-    private final AccountClient account;
+    private final OrderService orders;
 
-    OrderController(JdbcClient jdbc, StockClient stock, AccountClient account) {
-        this.jdbc = jdbc;
-        this.stock = stock;
-        this.account = account;
+    OrderController(OrderService orders) {
+        this.orders = orders;
     }
 
     @PostMapping("/orders")
-    @DistributedTransaction
-    @Transactional
-    public void place(@RequestBody Order order) {
-        jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")
-                .params(order.id(), order.customer(), order.item(), order.quantity(), order.amount())
-                .update();
-        stock.deduct(order.item(), order.quantity());
-        account.debit(order.customer(), order.amount());
+    Order place(@RequestBody Order order) {
+        try {
+            orders.place(order);
+            return order;
+        } catch (DuplicateKeyException retry) {
+            return orders.find(order.id())
+                    .filter(order::equals)
+                    .orElseThrow(() -> new ResponseStatusException(HttpStatus.UNPROCESSABLE_CONTENT, "The id is taken"));
+        }
     }
 
     @ExceptionHandler(FeignException.Conflict.class)
     ProblemDetail rejected() {
         return ProblemDetail.forStatusAndDetail(HttpStatus.CONFLICT, "Insufficient stock or funds");
     }
-
-    record Order(long id, String customer, String item, int quantity, int amount) {}
 }

@@ -37,7 +37,7 @@ final class Deployment implements AutoCloseable {
         List<TcpProxy> entrances = new ArrayList<>();
         List<String> settings = new ArrayList<>();
         settings.add("--logging.level.root=off");
-        settings.add("--distlock.txn.http.services="
+        settings.add("--distlock.txn.services="
                 + String.join(",", services.stream().map(Service::name).toList()));
         for (int i = 0; i < count; i++) {
             entrances.add(TcpProxy.start("127.0.0.1", firstPort + i));

@@ -23,6 +23,7 @@ class MicroservicesDemoIT {
                 .containsPattern("Rollback: .* HTTP 409 +1 +8 +70 +0")
                 .containsPattern("Crash: .* no response +2 +8 +70 +2")
                 .containsPattern("Recovery +2 +7 +55 +0")
+                .containsPattern("Retry: .* HTTP 200 +2 +7 +55 +0")
                 .containsPattern("Commit: .* by card, HTTP 200 +3 +6 +55 +0")
                 .containsPattern("Rollback: .* stock, HTTP 409 +3 +6 +55 +0")
                 .contains("charged 150 and refunded 135")
