@@ -1,4 +1,8 @@
-/** Reporting for work that runs in the background. Not API. */
+/**
+ * Reporting for work that runs in the background.
+ *
+ * <p>Internal: all of it may change.
+ */
 @NullMarked
 package io.distlock.txn.job;
 
