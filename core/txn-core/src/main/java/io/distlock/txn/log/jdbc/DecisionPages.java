@@ -26,6 +26,15 @@ final class DecisionPages {
     /** Some decisions with a sequence above the given one. */
     DecisionPage page(Connection connection, String log, String incarnation, long after, int limit)
             throws SQLException {
+        DecisionPage page = read(connection, log, incarnation, after, limit);
+        if (!page.records().isEmpty()) {
+            source.awaitStandby(connection, incarnation);
+        }
+        return page;
+    }
+
+    private DecisionPage read(Connection connection, String log, String incarnation, long after, int limit)
+            throws SQLException {
         List<DecisionRecord> records = new ArrayList<>();
         long last = after;
         try (PreparedStatement select =

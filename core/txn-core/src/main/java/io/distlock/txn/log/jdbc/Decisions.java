@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
@@ -45,6 +46,7 @@ final class Decisions {
             }
             Standing standing = Isolation.withoutDirtyReads(connection, own -> standing(own, record.transaction()));
             if (standing.binding().isPresent()) {
+                source.awaitStandby(connection, record.transaction().incarnation());
                 return new CommitResult.Decided(standing.binding().get());
             }
             if (standing.owner() != OwnerState.ALIVE) {
@@ -96,6 +98,7 @@ final class Decisions {
         try (PreparedStatement insertAndCommit = source.prepareCommit(connection, atOnce.get())) {
             fill(insertAndCommit, record);
             insertAndCommit.execute();
+            AutoCommittedWrite.requireNotCancelled(insertAndCommit.getWarnings());
             return Optional.empty();
         } catch (SQLException e) {
             if (!mayBeRefusal(e)) {
@@ -120,7 +123,7 @@ final class Decisions {
             throw e;
         }
         if (standing.isEmpty()) {
-            connection.commit();
+            source.commit(connection);
         } else {
             connection.rollback();
         }
@@ -195,7 +198,11 @@ final class Decisions {
 
     /** See {@link io.distlock.txn.spi.DecisionLog#read}. */
     Optional<DecisionRecord> read(Connection connection, TransactionId transaction) throws SQLException {
-        return text(connection, transaction).map(text -> codec.decode(transaction, text));
+        Optional<String> found = text(connection, transaction);
+        if (found.isPresent()) {
+            source.awaitStandby(connection, transaction.incarnation());
+        }
+        return found.map(text -> codec.decode(transaction, text));
     }
 
     private static boolean refusesForGood(Standing standing, DecisionRecord decision) {

@@ -38,6 +38,12 @@ record FilteredPostgresLogDialect(SqlDialect sql) implements LogDialect {
     }
 
     @Override
+    public Optional<String> awaitStandby(String tablePrefix, String bounds) {
+        return Optional.of(
+                "SELECT 1 FROM %sowner o WHERE o.incarnation = ?%s %s".formatted(tablePrefix, bounds, lockToKeep()));
+    }
+
+    @Override
     public boolean hasArrays() {
         return true;
     }

@@ -97,6 +97,16 @@ interface LogDialect {
         return Optional.empty();
     }
 
+    /**
+     * A query that locks one owner row, and thereby waits until a synchronous standby has every earlier commit.
+     *
+     * @param bounds of {@link #bounds(long)}
+     * @return empty if a commit cannot be seen before it is replicated
+     */
+    default Optional<String> awaitStandby(String tablePrefix, String bounds) {
+        return Optional.empty();
+    }
+
     /** Whether many numbers can be one parameter, an array. */
     default boolean hasArrays() {
         return false;

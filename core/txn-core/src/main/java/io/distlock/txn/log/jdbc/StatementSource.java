@@ -1,5 +1,7 @@
 package io.distlock.txn.log.jdbc;
 
+import java.sql.ResultSet;
+import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -96,8 +98,45 @@ final class StatementSource {
             return write.executeUpdate(); // execute() costs Connector/J one more round trip
         }
         write.execute();
+        AutoCommittedWrite.requireNotCancelled(write.getWarnings()); // also without a change: the result relies on earlier commits
         write.getMoreResults();
         return write.getUpdateCount();
+    }
+
+    /** Commits, and fails with an unknown outcome if the wait for a synchronous standby was cancelled. */
+    void commit(Connection connection) throws SQLException {
+        if (statements(connection).awaitStandby().isEmpty()) {
+            connection.commit();
+            return;
+        }
+        connection.clearWarnings();
+        connection.commit();
+        AutoCommittedWrite.requireNotCancelled(connection.getWarnings());
+    }
+
+    /**
+     * Waits until a synchronous standby has the decisions of an incarnation that were just read. A commit whose wait was cancelled is
+     * visible without being replicated.
+     */
+    void awaitStandby(Connection connection, String incarnation) throws SQLException {
+        Optional<String> sql = statements(connection).awaitStandby();
+        if (sql.isEmpty() || !hasSynchronousStandby(connection)) {
+            return;
+        }
+        var unused = retryingConflicts(connection, own -> {
+            try (PreparedStatement lock = prepareTimed(own, sql.get())) {
+                lock.setString(1, incarnation);
+                AutoCommittedWrite.lock(lock);
+                return true;
+            }
+        });
+    }
+
+    private boolean hasSynchronousStandby(Connection connection) throws SQLException {
+        try (PreparedStatement select = prepareTimed(connection, "SELECT current_setting('synchronous_standby_names')");
+                ResultSet row = select.executeQuery()) {
+            return row.next() && !row.getString(1).isEmpty();
+        }
     }
 
     /** Runs a step that waits for locks, for as long as the options say where the statements do not say it themselves. */
@@ -142,7 +181,7 @@ final class StatementSource {
         Steps.Step<T> transaction = own -> {
             boundTransaction(own);
             T result = step.run(own);
-            own.commit();
+            commit(own);
             return result;
         };
         connection.setAutoCommit(false);

@@ -32,6 +32,7 @@ record Statements(
         String commitInCallersTransaction,
         Optional<String> commitOfCallersTransaction,
         String abort,
+        Optional<String> awaitStandby,
         String standing,
         String read,
         String page,
@@ -106,6 +107,7 @@ record Statements(
                 insert(prefix, sql, marks) + " AND NOT o.fenced" + dialect.bounds(lockMillis, rideMillis) + commitEnd,
                 dialect.withCommit(insertOrFail),
                 insert(prefix, sql, Map.of()) + bounds + " " + dialect.lockToKeep() + " " + sql.unlessPresent(),
+                dialect.awaitStandby(prefix, bounds),
                 standing,
                 "SELECT content FROM %sdecision WHERE incarnation = ? AND seq = ?".formatted(prefix),
                 "SELECT seq, content FROM %sdecision WHERE incarnation = ? AND seq > ? ORDER BY seq LIMIT ?"

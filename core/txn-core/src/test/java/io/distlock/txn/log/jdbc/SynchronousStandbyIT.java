@@ -1,5 +1,17 @@
 package io.distlock.txn.log.jdbc;
 
+import org.postgresql.util.ServerErrorMessage;
+import org.postgresql.util.PSQLWarning;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import javax.sql.DataSource;
+import java.util.concurrent.Future;
+import java.util.concurrent.Callable;
+import java.sql.SQLWarning;
+import io.distlock.txn.spi.DecisionRecord;
+import io.distlock.txn.TransactionId;
+import io.distlock.jdbc.AutoCommittedWrite;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.distlock.txn.log.jdbc.Records.await;
 import static io.distlock.txn.log.jdbc.Records.awaitUnknown;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,6 +100,67 @@ class SynchronousStandbyIT {
 
             assertThat(recording).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("unknown");
         }
+    }
+
+    /** The cancelled decision is visible on the primary, so every way to find it must wait for the standby again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "commitIn", "abort", "read", "decisions", "commit after a fence"})
+    void decisionThatAnAdministratorCancelsIsNeverConfirmed(String step) throws Exception {
+        PGSimpleDataSource dataSource = withoutStandby();
+        try (JdbcDecisionLog log = JdbcDecisionLog.create(dataSource, "test", InitiatorTests.PATIENT)) {
+            Incarnation incarnation = await(log.incarnation());
+            TransactionId transaction = Records.transaction(incarnation, 1);
+            DecisionRecord commit = Records.commit(transaction);
+            if (!step.equals("commit") && !step.equals("commitIn")) {
+                await(log.commit(commit));
+            }
+            if (step.equals("commit after a fence")) {
+                await(log.fence(transaction.incarnation()));
+            }
+            dataSource.setOptions("-c synchronous_commit=on");
+
+            Future<?> result = cancelling(() -> switch (step) {
+                case "commitIn" -> commitIn(log, dataSource, commit);
+                case "abort" -> await(log.abort(Records.abort(transaction)));
+                case "read" -> await(log.read(transaction));
+                case "decisions" -> Records.decisions(log, transaction.incarnation());
+                default -> await(log.commit(commit));
+            });
+
+            dataSource.setOptions("-c synchronous_commit=local"); // closing the log writes
+            assertThat(result).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("unknown");
+        }
+    }
+
+    @Test
+    void cancellationIsRecognizedInAnyLanguageOfTheServer() {
+        SQLWarning warning = new PSQLWarning(new ServerErrorMessage(
+                "SWARNUNG\0C01000\0MWarten auf synchrone Replikation wird storniert\0RSyncRepWaitForLSN\0"));
+
+        assertThatThrownBy(() -> AutoCommittedWrite.requireNotCancelled(warning))
+                .hasMessageContaining("unknown");
+    }
+
+    private static DecisionRecord commitIn(JdbcDecisionLog log, DataSource dataSource, DecisionRecord commit)
+            throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            connection.setAutoCommit(false);
+            log.commitIn(connection, commit);
+            return commit;
+        }
+    }
+
+    /** Runs the step to its end while an administrator cancels every wait for the standby. */
+    private static Future<?> cancelling(Callable<Object> step) throws SQLException {
+        FutureTask<Object> task = new FutureTask<>(step);
+        new Thread(task, "step").start();
+        try (Connection admin = withoutStandby().getConnection()) {
+            Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> {
+                cancelWaitsForStandby(admin);
+                return task.isDone();
+            });
+        }
+        return task;
     }
 
     private static void cancelWaitsForStandby(Connection admin) throws SQLException {
