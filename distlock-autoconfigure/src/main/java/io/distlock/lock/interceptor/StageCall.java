@@ -1,5 +1,9 @@
 package io.distlock.lock.interceptor;
 
+import org.apache.commons.logging.LogFactory;
+import org.apache.commons.logging.Log;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
@@ -27,6 +31,11 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
  * method is called; work on another thread is no part of the caller's transaction.
  */
 final class StageCall {
+
+    private static final Log logger = LogFactory.getLog(StageCall.class);
+
+    /** How long cancelled work may continue without a warning, unless the lock has a lease time of its own. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final LockedCall call;
     private final AfterTransaction afterTransaction;
@@ -160,19 +169,42 @@ final class StageCall {
         }
     }
 
-    /**
-     * Passes on a cancellation or the loss of the lock. Cancelling a plain {@link CompletableFuture} does not stop its task, but hides its
-     * end, so the lock would be released while the task still writes. Subclasses, such as Reactor's, stop their work.
-     */
+    /** Passes on the loss of the lock, and a cancellation if that stops the work. */
     private void cancelWithResult(CompletionStage<?> stage) {
         result.whenComplete((value, failure) -> {
-            boolean stoppable = !stage.getClass().equals(CompletableFuture.class);
-            if ((result.isCancelled() && stoppable) || failure instanceof LockLostException) {
+            if (failure instanceof LockLostException || (result.isCancelled() && isStoppable(stage))) {
                 try {
                     stage.toCompletableFuture().cancel(true);
                 } catch (UnsupportedOperationException e) {
                     // a stage that cannot be cancelled goes on, and keeps its lock until it ends
                 }
+            } else if (result.isCancelled()) {
+                warnUnlessItEnds(stage);
+            }
+        });
+    }
+
+    /**
+     * Cancelling a plain {@link CompletableFuture} does not stop its task, but hides its end, so the lock would be released while the task
+     * still writes. The same holds for a subclass that its dependent stages inherit, as with the JDK's HTTP client. Other subclasses, such
+     * as Reactor's, stop their work.
+     */
+    private static boolean isStoppable(CompletionStage<?> stage) {
+        return !(stage instanceof CompletableFuture<?> future)
+                || !future.newIncompleteFuture().getClass().equals(future.getClass());
+    }
+
+    /** A future that only a cancellation would complete keeps the lock forever. */
+    private void warnUnlessItEnds(CompletionStage<?> stage) {
+        Duration patience = call.request().leaseTime().orElse(PATIENCE);
+        CompletableFuture<Boolean> ended =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
+        stage.whenComplete((value, failure) -> ended.complete(true));
+        var unused = ended.thenAccept(inTime -> {
+            if (!inTime) {
+                logger.warn(("Lock '%s' is still held %d s after its call was cancelled, because the future that the method returned"
+                                + " has not completed. Complete that future when its work ends, or set maxHoldTime.")
+                        .formatted(call.request().key(), patience.toSeconds()));
             }
         });
     }

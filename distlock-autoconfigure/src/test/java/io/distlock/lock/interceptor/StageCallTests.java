@@ -1,5 +1,10 @@
 package io.distlock.lock.interceptor;
 
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.awaitility.Awaitility;
+import io.distlock.devservers.TestTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.DistributedLock;
@@ -120,6 +125,29 @@ class StageCallTests {
     }
 
     @Test
+    void cancellingKeepsTheLockUntilADependentStageOfASubclassCompletes() {
+        CompletableFuture<String> response = new InheritedFuture<>();
+        CompletableFuture<String> result = work.run(() -> response.thenApply(String::trim));
+
+        result.cancel(true);
+        assertThat(locks.isHeld("stock")).isTrue();
+        response.complete("x");
+
+        assertThat(locks.isHeld("stock")).isFalse();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void futureThatKeepsItsLockLongAfterTheCancellationIsReported(CapturedOutput output) {
+        work.runWithShortLease(stage).cancel(true);
+
+        Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(output)
+                .contains("Lock 'stock' is still held"));
+        assertThat(locks.isHeld("stock")).isTrue();
+        stage.complete("x");
+    }
+
+    @Test
     void cancellingWhileWorkingKeepsTheLockUntilAPlainFutureCompletes() {
         CompletableFuture<String> result = work.run(() -> stage);
 
@@ -204,7 +232,21 @@ class StageCallTests {
         assertThat(result).isCompletedWithValue("1 lock");
     }
 
+    /** As the futures of the JDK's HTTP client, whose dependent stages have their class. */
+    private static final class InheritedFuture<T> extends CompletableFuture<T> {
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new InheritedFuture<>();
+        }
+    }
+
     static class Work {
+
+        @DistributedLock(name = "stock", leaseTime = "1s")
+        CompletableFuture<String> runWithShortLease(CompletableFuture<String> stage) {
+            return stage;
+        }
 
         @DistributedLock("stock")
         CompletableFuture<String> run(Supplier<CompletableFuture<String>> action) {
