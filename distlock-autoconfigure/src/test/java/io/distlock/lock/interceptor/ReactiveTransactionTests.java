@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import org.springframework.transaction.reactive.TransactionSynchronization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -91,6 +92,27 @@ class ReactiveTransactionTests {
         transaction.transactional(work.runAfterMethod()).block(TestTimeout.LIMIT);
 
         assertThat(log).containsExactly("commit, held false");
+    }
+
+    @Test
+    void lockIsReleasedAfterAnAfterCommitCallbackHasFailed() {
+        TransactionSynchronization failing = new TransactionSynchronization() {
+            @Override
+            public Mono<Void> afterCommit() {
+                note("callback");
+                return Mono.error(new IllegalStateException("no mail"));
+            }
+        };
+        Mono<Void> sale = work.run(() -> Mono.just("x"))
+                .then(TransactionSynchronizationManager.forCurrentTransaction())
+                .doOnNext(manager -> manager.registerSynchronization(failing))
+                .then();
+
+        assertThatExceptionOfType(IllegalStateException.class)
+                .isThrownBy(() -> transaction.transactional(sale).block(TestTimeout.LIMIT));
+
+        assertThat(log).containsExactly("commit, held true", "callback, held true");
+        assertThat(locks.isHeld("stock")).isFalse();
     }
 
     private void note(String what) {

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor.reactive;
 
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
+import java.util.Set;
+import java.util.List;
 import io.distlock.lock.interceptor.call.JointRelease;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.reactive.TransactionContext;
@@ -10,7 +11,7 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 
 /** The transaction in Reactor's context. Its resources carry the locks that wait for its end. */
-record SpringReactiveTransaction(TransactionSynchronizationManager manager, TransactionLocks locks)
+record SpringReactiveTransaction(TransactionContext context, TransactionLocks locks)
         implements EnclosingTransaction {
 
     /** Empty if there is none. */
@@ -25,32 +26,91 @@ record SpringReactiveTransaction(TransactionSynchronizationManager manager, Tran
         synchronized (context) { // concurrent calls share its resources, which are not thread-safe
             Object locks =
                     context.getResources().computeIfAbsent(TransactionLocks.class, key -> new TransactionLocks());
-            return new SpringReactiveTransaction(
-                    new TransactionSynchronizationManager(context), (TransactionLocks) locks);
+            return new SpringReactiveTransaction(context, (TransactionLocks) locks);
         }
     }
 
     @Override
     public void keep(JointRelease release, TransactionLocks.Turn turn) {
-        AnnotatedLock lock = release.lock();
-        TransactionSynchronization synchronization = new TransactionSynchronization() {
-            @Override
-            public Mono<Void> beforeCommit(boolean readOnly) {
-                return Mono.fromRunnable(lock::requireNotLost);
-            }
-
-            @Override
-            public Mono<Void> afterCompletion(int status) {
-                return Mono.fromRunnable(() -> {
-                    locks.remove(lock.handle());
-                    release.transactionEnded();
-                });
-            }
-        };
         synchronized (locks) { // concurrent calls share the synchronizations too
-            manager.registerSynchronization(synchronization);
+            new TransactionSynchronizationManager(context).registerSynchronization(new KeptLock(release));
             release.transactionBegun();
-            turn.keep(lock.handle());
+            turn.keep(release.lock().handle());
+        }
+    }
+
+    /**
+     * Spring skips {@code afterCompletion} if an {@code afterCommit} callback fails ({@code AbstractReactiveTransactionManager.processCommit}
+     * has already cleared the synchronizations). Wrapping the callbacks is the only way to notice that.
+     */
+    private void watchCallbacks(KeptLock first) {
+        synchronized (locks) {
+            Set<TransactionSynchronization> registered = context.getSynchronizations();
+            if (registered == null || !registered.contains(first)) {
+                return; // another lock has wrapped them
+            }
+            List<TransactionSynchronization> sorted = new TransactionSynchronizationManager(context).getSynchronizations();
+            Runnable endAll = () -> sorted.forEach(each -> {
+                if (each instanceof KeptLock kept) {
+                    kept.end();
+                }
+            });
+            registered.clear();
+            sorted.forEach(each -> registered.add(new Watched(each, endAll)));
+        }
+    }
+
+    private final class KeptLock implements TransactionSynchronization {
+
+        private final JointRelease release;
+
+        KeptLock(JointRelease release) {
+            this.release = release;
+        }
+
+        @Override
+        public Mono<Void> beforeCommit(boolean readOnly) {
+            return Mono.fromRunnable(release.lock()::requireNotLost);
+        }
+
+        @Override
+        public Mono<Void> beforeCompletion() {
+            return Mono.fromRunnable(() -> watchCallbacks(this));
+        }
+
+        @Override
+        public Mono<Void> afterCompletion(int status) {
+            return Mono.fromRunnable(this::end);
+        }
+
+        /** Idempotent. */
+        void end() {
+            locks.remove(release.lock().handle());
+            release.transactionEnded();
+        }
+    }
+
+    /** A synchronization whose failure after the commit runs an action. */
+    private record Watched(TransactionSynchronization delegate, Runnable onFailure) implements TransactionSynchronization {
+
+        @Override
+        public Mono<Void> suspend() {
+            return delegate.suspend();
+        }
+
+        @Override
+        public Mono<Void> resume() {
+            return delegate.resume();
+        }
+
+        @Override
+        public Mono<Void> afterCommit() {
+            return Mono.defer(delegate::afterCommit).doOnError(failure -> onFailure.run());
+        }
+
+        @Override
+        public Mono<Void> afterCompletion(int status) {
+            return delegate.afterCompletion(status);
         }
     }
 }
