@@ -1,5 +1,8 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.devservers.TestTimeout;
+import java.util.Objects;
+import reactor.core.publisher.Mono;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -329,6 +332,21 @@ class LockTransactionTests {
         assertThat(output).containsOnlyOnce("Lock 'stock' is acquired inside a REPEATABLE READ transaction");
     }
 
+    @Test
+    void publisherIsWarnedOfOnlyIfItIsSubscribedBehindASnapshot(CapturedOutput output) {
+        transaction.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+
+        Mono<String> assembled = Objects.requireNonNull(transaction.execute(status -> stock.quote()));
+        assembled.block(TestTimeout.LIMIT);
+        stock.withoutTransaction(() -> transaction.executeWithoutResult(
+                status -> stock.quote().block(TestTimeout.LIMIT)));
+        assertThat(output).doesNotContain("REPEATABLE READ");
+        transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));
+        transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));
+
+        assertThat(output).containsOnlyOnce("Lock 'stock' is acquired inside a REPEATABLE READ transaction");
+    }
+
     private int rows() {
         Integer count = jdbc.queryForObject("select count(*) from movement", Integer.class);
         return count == null ? 0 : count;
@@ -394,6 +412,16 @@ class LockTransactionTests {
 
         Stock(DataSource dataSource) {
             this.jdbc = new JdbcTemplate(dataSource);
+        }
+
+        @DistributedLock("stock")
+        Mono<String> quote() {
+            return Mono.just("x");
+        }
+
+        @DistributedLock("stock")
+        void withoutTransaction(Runnable action) {
+            action.run();
         }
 
         @Transactional

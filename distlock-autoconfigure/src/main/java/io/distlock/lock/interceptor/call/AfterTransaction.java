@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.lock.LockContext;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import org.aopalliance.intercept.MethodInvocation;
@@ -33,6 +34,9 @@ public interface AfterTransaction {
 
     /** Reports, before the lock is acquired, a surrounding transaction that may read data older than the lock. */
     default void checkIsolation(LockedCall call) {}
+
+    /** The same for a publisher or coroutine at its subscription. It only warns, because the work may not use that transaction. */
+    default void checkIsolationOfSubscriber(LockedCall call, LockContext held) {}
 
     /**
      * Whether the method is about to begin a transaction that ends before the method returns to its caller, so that nothing has to wait

@@ -30,6 +30,7 @@ public final class SpringAfterTransaction implements AfterTransaction {
     private static final Log logger = LogFactory.getLog(SpringAfterTransaction.class);
 
     private final StrictMode strict;
+    private final StrictMode lenient = new StrictMode(false);
     private final TransactionIsolation isolation = new TransactionIsolation();
 
     public SpringAfterTransaction(StrictMode strict) {
@@ -58,12 +59,24 @@ public final class SpringAfterTransaction implements AfterTransaction {
 
     @Override
     public void checkIsolation(LockedCall call) {
+        ReturnKind kind = call.operation().returnKind();
+        if (kind == ReturnKind.PLAIN || kind == ReturnKind.STAGE) {
+            checkIsolation(call, LockContext.current(), strict);
+        }
+    }
+
+    @Override
+    public void checkIsolationOfSubscriber(LockedCall call, LockContext held) {
+        checkIsolation(call, held, lenient);
+    }
+
+    private void checkIsolation(LockedCall call, LockContext held, StrictMode mode) {
         if (!isActive()) {
             return;
         }
         int level = isolation.current();
-        if (level >= TransactionDefinition.ISOLATION_REPEATABLE_READ && acquiresInsideTransaction(call)) {
-            strict.report(
+        if (level >= TransactionDefinition.ISOLATION_REPEATABLE_READ && acquiresInsideTransaction(call, held)) {
+            mode.report(
                     logger,
                     ("Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see"
                                     + " the changes of the previous lock holder, and updates can be lost.")
@@ -76,12 +89,10 @@ public final class SpringAfterTransaction implements AfterTransaction {
         }
     }
 
-    private static boolean acquiresInsideTransaction(LockedCall call) {
-        ReturnKind kind = call.operation().returnKind();
-        return (kind == ReturnKind.PLAIN || kind == ReturnKind.STAGE)
-                && call.operation().optimistic().isEmpty()
+    private static boolean acquiresInsideTransaction(LockedCall call, LockContext held) {
+        return call.operation().optimistic().isEmpty()
                 && call.request().keys().stream()
-                        .anyMatch(key -> LockContext.current().handles(key).isEmpty())
+                        .anyMatch(key -> held.handles(key).isEmpty())
                 && propagations(call.invocation())
                         .noneMatch(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
                                 || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);

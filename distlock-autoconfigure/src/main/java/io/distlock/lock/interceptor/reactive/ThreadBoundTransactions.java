@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor.reactive;
 
+import io.distlock.lock.interceptor.call.LockedCall;
+import io.distlock.lock.interceptor.call.AfterTransaction;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.interceptor.call.JointRelease;
@@ -23,6 +25,17 @@ public final class ThreadBoundTransactions {
 
     /** By the final subscriber of a pipeline, whose later calls are subscribed on other threads and must reenter the kept locks. */
     private final Map<Object, Transaction> byPipeline = new ConcurrentHashMap<>();
+
+    private final AfterTransaction afterTransaction;
+
+    public ThreadBoundTransactions(AfterTransaction afterTransaction) {
+        this.afterTransaction = afterTransaction;
+    }
+
+    /** Warns if the transaction of the subscribing thread may read data that is older than the lock. */
+    void checkIsolation(LockedCall call, LockContext held) {
+        afterTransaction.checkIsolationOfSubscriber(call, held);
+    }
 
     /** Lets a blocking call reenter the locks that the transaction of its thread keeps for earlier subscriptions. */
     public void bindKeptLocks() {
