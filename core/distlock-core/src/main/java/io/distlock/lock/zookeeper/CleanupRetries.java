@@ -1,5 +1,9 @@
 package io.distlock.lock.zookeeper;
 
+import org.apache.zookeeper.KeeperException.Code;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -7,10 +11,25 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Repeats a request that deletes something in ZooKeeper until it is answered, or the session that it belongs to is over. Thread-safe. */
-record CleanupRetries(ScheduledExecutorService executor, LongSupplier nanoTime) {
+final class CleanupRetries {
+
+    private static final Logger log = LoggerFactory.getLogger(CleanupRetries.class);
 
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+
+    private final ScheduledExecutorService executor;
+    private final LongSupplier nanoTime;
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    CleanupRetries(ScheduledExecutorService executor, LongSupplier nanoTime) {
+        this.executor = executor;
+        this.nanoTime = nanoTime;
+    }
+
+    ScheduledExecutorService executor() {
+        return executor;
+    }
 
     /** @param then is run at the end, whichever it is */
     void run(Session session, Supplier<? extends CompletionStage<?>> request, Runnable then) {
@@ -29,7 +48,17 @@ record CleanupRetries(ScheduledExecutorService executor, LongSupplier nanoTime) 
     private void run(
             Session session, Supplier<? extends CompletionStage<?>> request, Runnable then, Duration retryDelay) {
         request.get().whenComplete((done, failure) -> {
-            if (failure == null || !ZooKeeperFailures.mayHaveHappened(failure) || !session.isAlive()) {
+            if (failure == null || isGone(failure) || !session.isAlive()) {
+                then.run();
+                return;
+            }
+            if (!ZooKeeperFailures.mayHaveHappened(failure) && !ZooKeeperFailures.is(failure, Code.THROTTLEDOP)) {
+                if (warned.compareAndSet(false, true)) {
+                    log.warn(
+                            "A node of an optimistic lock stays until its session ends, because ZooKeeper rejected its"
+                                    + " deletion. Check the permissions on the root node of the locks: {}",
+                            ZooKeeperFailures.codeOf(failure));
+                }
                 then.run();
                 return;
             }
@@ -37,5 +66,9 @@ record CleanupRetries(ScheduledExecutorService executor, LongSupplier nanoTime) 
             Duration next = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
             newTimer().start(retryDelay, () -> run(session, request, then, next));
         });
+    }
+
+    private static boolean isGone(Throwable failure) {
+        return ZooKeeperFailures.is(failure, Code.NONODE) || ZooKeeperFailures.is(failure, Code.SESSIONEXPIRED);
     }
 }

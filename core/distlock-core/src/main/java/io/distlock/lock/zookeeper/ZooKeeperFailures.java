@@ -53,6 +53,10 @@ final class ZooKeeperFailures {
         return failure != null && causeOf(failure) instanceof KeeperException keeper && keeper.code() == code;
     }
 
+    static Code codeOf(Throwable failure) {
+        return causeOf(failure) instanceof KeeperException keeper ? keeper.code() : Code.SYSTEMERROR;
+    }
+
     static boolean mayHaveHappened(Throwable failure) {
         return !(causeOf(failure) instanceof KeeperException keeper) || UNKNOWN.contains(keeper.code());
     }
