@@ -108,7 +108,7 @@ final class CommonPoolCalls {
                 name + ": " + results.stream().filter(CompletableFuture::join).count() + " succeeded");
     }
 
-    private static LockRequest request(String name) {
+    static LockRequest request(String name) {
         return LockRequest.of(name.replace(' ', '-')).withWaitTime(TestTimeout.LIMIT);
     }
 
