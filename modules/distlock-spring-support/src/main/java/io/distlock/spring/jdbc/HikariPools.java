@@ -73,8 +73,14 @@ final class HikariPools {
         pool.setLeakDetectionThreshold(0); // a connection that listens for notifications stays borrowed
         pool.setAutoCommit(true);
         pool.setReadOnly(false);
-        pool.setTransactionIsolation(null); // see ReadCommittedLogin
+        pool.setTransactionIsolation(createsMySqlDataSource(pool) ? "TRANSACTION_READ_COMMITTED" : null);
         return new ReservedPool(pool, pool::close);
+    }
+
+    /** Such a pool has no {@link ReadCommittedLogin}, which otherwise sets the isolation level. */
+    private static boolean createsMySqlDataSource(HikariDataSource pool) {
+        String type = String.valueOf(pool.getDataSourceClassName());
+        return pool.getDataSource() == null && (type.contains(".mysql.") || type.contains(".mariadb."));
     }
 
     private static DataSource logins(DataSource connections, Duration timeout) {

@@ -50,6 +50,19 @@ class ReservedPoolIT {
     }
 
     @Test
+    void poolOfAMySqlDataSourceClassIsReadCommitted() throws SQLException {
+        try (HikariDataSource application = new HikariDataSource()) {
+            application.setDataSourceClassName("com.mysql.cj.jdbc.MysqlDataSource");
+            try (ReservedPool reserved =
+                    ReservedPool.like(application, "test", 2, TestTimeout.LIMIT).orElseThrow()) {
+
+                assertThat(reserved.dataSource().unwrap(HikariDataSource.class).getTransactionIsolation())
+                        .isEqualTo("TRANSACTION_READ_COMMITTED");
+            }
+        }
+    }
+
+    @Test
     void firstUseNeedsOneLoginAndIdleConnectionsMayStillClose() throws SQLException {
         AtomicInteger logins = new AtomicInteger();
         DataSource counting = new DelegatingDataSource(server.dataSource()) {
