@@ -13,7 +13,9 @@ import io.distlock.devservers.WorkerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,19 +23,25 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Two services with service logs and XA call each other while their instances are killed and replaced by another version. Only {@code
+ * Three services with service logs call each other while their instances are killed and replaced by another version or mode. Only {@code
  * tests/compatibility/released} runs it; workers whose names begin with {@code old} use the released build.
  */
 @Tag("database")
 class RollingServiceUpdate {
 
-    private static final String OLD = "old";
-    private static final String NEW = "new";
+    private enum Version {
+        /** The released build, under JTA. */
+        OLD,
+        JTA,
+        JOINED
+    }
 
     private final List<String> committed = new ArrayList<>();
     private DatabaseServer server;
     private Service order;
     private Service stock;
+    private Service account;
+    private List<Service> services;
     private int transactions;
 
     @BeforeEach
@@ -41,29 +49,30 @@ class RollingServiceUpdate {
         server = DatabaseServer.start(Map.of("max_connections", "200"));
         order = new Service("order");
         stock = new Service("stock");
-        order.launch(OLD, stock);
-        stock.launch(OLD, order);
-        order.awaitReady();
-        stock.awaitReady();
+        account = new Service("account");
+        services = List.of(order, stock, account);
+        order.launch(Version.OLD);
+        stock.launch(Version.OLD);
+        account.launch(Version.JOINED);
+        services.forEach(Service::awaitReady);
     }
 
     @AfterEach
     void stop() {
-        order.close();
-        stock.close();
+        services.forEach(Service::close);
         server.close();
     }
 
     @Test
     void transactionsStayAtomicDuringAnUpgradeAndADowngrade() {
-        replace(order, NEW, stock);
-        commitAndRollBack(order, stock);
-        commitAndRollBack(stock, order);
-        replace(stock, NEW, order);
-        replace(order, OLD, stock);
+        replace(order, Version.JTA, stock);
+        assertThat(services).extracting(service -> service.version).containsExactlyInAnyOrder(Version.values());
+        services.forEach(this::commitAndRollBack);
+        replace(stock, Version.JOINED, order);
+        replace(account, Version.OLD, stock);
     }
 
-    private void commitAndRollBack(Service initiator, Service called) {
+    private void commitAndRollBack(Service initiator) {
         String commits = begin(initiator);
         String rollsBack = begin(initiator);
 
@@ -71,35 +80,38 @@ class RollingServiceUpdate {
         rollBack(initiator, rollsBack);
 
         awaitOutcomes();
-        assertThat(called.callbackStatus(commits)).isEqualTo(STATUS_COMMITTED);
-        assertThat(called.callbackStatus(rollsBack)).isEqualTo(STATUS_ROLLED_BACK);
+        assertCallbacks(initiator, commits, rollsBack);
     }
 
     /** Kills an instance while it initiates two transactions and has prepared branches of two others. */
-    private void replace(Service victim, String version, Service peer) {
+    private void replace(Service victim, Version version, Service peer) {
         String decided = begin(victim);
         String undecided = begin(victim);
         String peerCommits = begin(peer);
         String peerRollsBack = begin(peer);
-        victim.address.way = (gateway, request, isOrder) -> null;
-        peer.address.way = victim.address.way;
+        services.forEach(service -> service.address.way = (gateway, request, isOrder) -> null);
         commit(victim, decided);
 
         victim.process.kill();
-        victim.launch(version, peer);
+        victim.launch(version);
         commit(peer, peerCommits);
         rollBack(peer, peerRollsBack);
         victim.awaitReady();
-        assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(4);
-        victim.address.way = Gateway.STRAIGHT;
-        peer.address.way = Gateway.STRAIGHT;
+        assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(8);
+        services.forEach(service -> service.address.way = Gateway.STRAIGHT);
 
         awaitOutcomes();
-        assertThat(peer.callbackStatus(decided)).isEqualTo(STATUS_COMMITTED);
-        assertThat(peer.callbackStatus(undecided)).isEqualTo(STATUS_ROLLED_BACK);
+        assertCallbacks(victim, decided, undecided);
     }
 
-    /** Returns when the called service has prepared its branch. */
+    private static void assertCallbacks(Service initiator, String commits, String rollsBack) {
+        for (Service called : initiator.peers()) {
+            assertThat(called.callbackStatus(commits)).as(called.name).isEqualTo(STATUS_COMMITTED);
+            assertThat(called.callbackStatus(rollsBack)).as(called.name).isEqualTo(STATUS_ROLLED_BACK);
+        }
+    }
+
+    /** Returns when the called services have prepared their branches. */
     private String begin(Service initiator) {
         String id = initiator.name + "-" + ++transactions;
         initiator.process.send("begin", id);
@@ -123,7 +135,7 @@ class RollingServiceUpdate {
     private void awaitOutcomes() {
         await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
             assertThat(server.preparedTransactions()).as("prepared branches").isZero();
-            for (Service service : List.of(order, stock)) {
+            for (Service service : services) {
                 assertThat(service.jdbc.queryForList("SELECT id FROM entry", String.class))
                         .as("entries of " + service.name)
                         .containsExactlyInAnyOrderElementsOf(committed);
@@ -143,7 +155,7 @@ class RollingServiceUpdate {
         private final JdbcTemplate jdbc;
         private final Gateway address;
         private WorkerProcess process;
-        private String version;
+        private Version version;
         private int instances;
 
         Service(String name) throws IOException {
@@ -155,10 +167,15 @@ class RollingServiceUpdate {
             jdbc.execute("CREATE TABLE entry (id VARCHAR(20) PRIMARY KEY)");
         }
 
-        void launch(String nextVersion, Service peer) {
+        List<Service> peers() {
+            return services.stream().filter(service -> !service.equals(this)).toList();
+        }
+
+        void launch(Version nextVersion) {
             List<String> properties = new ArrayList<>(List.of(
                     "test.bare=true",
-                    "test.peer=" + peer.address.url(),
+                    "test.peers="
+                            + peers().stream().map(peer -> peer.address.url()).collect(Collectors.joining(",")),
                     "spring.application.name=" + name,
                     "spring.main.banner-mode=off",
                     "spring.docker.compose.enabled=false",
@@ -171,18 +188,24 @@ class RollingServiceUpdate {
                     "distlock.txn.completion-timeout=500ms",
                     "distlock.txn.recovery.interval=500ms",
                     "distlock.txn.recovery.patience=1h",
-                    "distlock.txn.log.scope=service",
-                    "distlock.txn.xa.enabled=true",
-                    "distlock.txn.http.enabled=true",
-                    "distlock.txn.http.clock-skew=0s",
-                    "distlock.txn.http.secret=" + Pod.SECRET,
-                    "distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url())));
+                    "distlock.txn.http.clock-skew=0s"));
+            properties.addAll(
+                    nextVersion == Version.JOINED
+                            ? List.of("distlock.txn.services=order,stock,account", "distlock.txn.secret=" + Pod.SECRET)
+                            : List.of(
+                                    "distlock.txn.log.scope=service",
+                                    "distlock.txn.xa.enabled=true",
+                                    "distlock.txn.http.enabled=true",
+                                    "distlock.txn.http.secret=" + Pod.SECRET));
+            for (Service peer : peers()) {
+                properties.add("distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url()));
+            }
             if (DatabaseServer.isPostgres()) {
                 properties.add("spring.datasource.username=postgres");
             }
             version = nextVersion;
             process = WorkerProcess.launch(
-                    "%s-%s-%d".formatted(version, name, ++instances),
+                    "%s-%s-%d".formatted(version.name().toLowerCase(Locale.ROOT), name, ++instances),
                     ServiceWorker.class,
                     List.of(),
                     properties.toArray(String[]::new));
@@ -192,7 +215,7 @@ class RollingServiceUpdate {
             WorkerEvent ready = process.await("ready", "service");
             assertThat(Boolean.parseBoolean(ready.value("released")))
                     .as("whether the %s instance of %s runs on the released build", version, name)
-                    .isEqualTo(version.equals(OLD));
+                    .isEqualTo(version == Version.OLD);
             address.pods.clear();
             address.pods.add((int) ready.number("port"));
         }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.annotation.Value;
@@ -26,11 +27,11 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /**
- * A service in its own JVM that calls, and is called by, the service at {@code test.peer}. It also runs on released builds, so it uses only
+ * A service in its own JVM that calls, and is called by, the services at {@code test.peers}. It also runs on released builds, so it uses only
  * their API. Its arguments are properties.
  *
- * <p>{@code begin <id>} starts a transaction that writes the id in both services, and reports {@code called}. {@code commit <id>} and {@code
- * rollback <id>} end it, and report {@code ended}. The called service reports its callback as {@code completed}.
+ * <p>{@code begin <id>} starts a transaction that writes the id in all services, and reports {@code called}. {@code commit <id>} and {@code
+ * rollback <id>} end it, and report {@code ended}. Each called service reports its callback as {@code completed}.
  */
 public final class ServiceWorker {
 
@@ -75,7 +76,7 @@ public final class ServiceWorker {
 
     private static void run(Entries entries, String id, CompletableFuture<Boolean> commit) {
         try {
-            entries.writeInBothServices(id, commit);
+            entries.writeInAllServices(id, commit);
             WorkerEvent.tell(System.out, "ended", "id", id, "result", "committed");
         } catch (RuntimeException e) {
             WorkerEvent.tell(System.out, "ended", "id", id, "result", e.getMessage());
@@ -94,17 +95,17 @@ public final class ServiceWorker {
     static class Entries {
 
         private final JdbcTemplate jdbc;
-        private final RestClient peer;
+        private final List<RestClient> peers;
 
-        Entries(JdbcTemplate jdbc, RestClient.Builder client, @Value("${test.peer}") String peer) {
+        Entries(JdbcTemplate jdbc, RestClient.Builder client, @Value("${test.peers}") List<String> peers) {
             this.jdbc = jdbc;
-            this.peer = client.baseUrl(peer).build();
+            this.peers = peers.stream().map(url -> client.baseUrl(url).build()).toList();
         }
 
         @DistributedTransaction(timeout = "5m")
-        public void writeInBothServices(String id, CompletableFuture<Boolean> commit) {
+        public void writeInAllServices(String id, CompletableFuture<Boolean> commit) {
             jdbc.update("INSERT INTO entry VALUES (?)", id);
-            peer.post().uri("/entries/{id}", id).retrieve().toBodilessEntity();
+            peers.forEach(peer -> peer.post().uri("/entries/{id}", id).retrieve().toBodilessEntity());
             WorkerEvent.tell(System.out, "called", "id", id);
             if (!commit.join()) {
                 throw new IllegalStateException("rolled-back");
