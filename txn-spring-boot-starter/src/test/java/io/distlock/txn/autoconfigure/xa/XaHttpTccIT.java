@@ -55,7 +55,7 @@ class XaHttpTccIT {
                 .run(arguments("--spring.application.name=payment", "--server.port=0"));
         shop = new SpringApplicationBuilder(XaShopApplication.class)
                 .web(WebApplicationType.NONE)
-                .run(shopArguments());
+                .run(shopArguments("--distlock.txn.xa.enabled=true"));
     }
 
     @AfterAll
@@ -80,6 +80,7 @@ class XaHttpTccIT {
         awaitEverywhere(2, false);
     }
 
+    /** The process joins its connections, and the instance under JTA recovers them. {@link XaCrashIT} kills processes under JTA. */
     @Test
     void decisionOfADeadProcessIsCarriedOutEverywhere() {
         try (WorkerProcess victim = WorkerProcess.launch(
@@ -87,7 +88,11 @@ class XaHttpTccIT {
                 XaShopApplication.class,
                 List.of("-Xmx192m"),
                 shopArguments(
-                        "--distlock.txn.log.jdbc.lease=4s", "--test.die-at=AFTER_DECISION", "--test.first-id=100"))) {
+                        "--distlock.txn.services=shop,payment",
+                        "--distlock.txn.log.scope=shared",
+                        "--distlock.txn.log.jdbc.lease=4s",
+                        "--test.die-at=AFTER_DECISION",
+                        "--test.first-id=100"))) {
             Awaitility.await().atMost(LIMIT).until(victim::hasEnded);
         }
 
@@ -143,7 +148,6 @@ class XaHttpTccIT {
     private static String[] shopArguments(String... more) {
         List<String> all = new ArrayList<>(List.of(
                 "--spring.application.name=shop",
-                "--distlock.txn.xa.enabled=true",
                 "--distlock.txn.xa.non-xa-data-sources=logDatabase",
                 "--distlock.txn.http.targets.payment.url=http://127.0.0.1:"
                         + payment.getEnvironment().getRequiredProperty("local.server.port"),

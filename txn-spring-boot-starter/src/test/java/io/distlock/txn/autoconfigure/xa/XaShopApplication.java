@@ -5,7 +5,7 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
-import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.xa.PGXADataSource;
@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -26,7 +27,10 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.web.client.RestClient;
 
-/** A shop with two XA databases and a TCC participant, which calls another service. May die in its first transaction, as by SIGKILL. */
+/**
+ * A shop with two databases and a TCC participant, which calls another service. It runs under JTA or with joined connections, and may halt
+ * in its first transaction.
+ */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration(
         exclude = {
@@ -46,13 +50,13 @@ public class XaShopApplication {
 
     @Bean
     @Primary
-    DataSource orders(XADataSourceWrapper wrapper, @Value("${test.databases}") String databases) throws Exception {
-        return wrapper.wrapDataSource(xa(databases + "orders"));
+    DataSource orders(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases) throws Exception {
+        return pool(jta, databases + "orders");
     }
 
     @Bean
-    DataSource billing(XADataSourceWrapper wrapper, @Value("${test.databases}") String databases) throws Exception {
-        return wrapper.wrapDataSource(xa(databases + "billing"));
+    DataSource billing(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases) throws Exception {
+        return pool(jta, databases + "billing");
     }
 
     @Bean(defaultCandidate = false)
@@ -72,11 +76,14 @@ public class XaShopApplication {
         };
     }
 
-    private static PGXADataSource xa(String url) throws SQLException {
+    private static DataSource pool(Optional<XADataSourceWrapper> jta, String url) throws Exception {
+        if (jta.isEmpty()) {
+            return DataSourceBuilder.create().url(url).username("postgres").build();
+        }
         PGXADataSource database = new PGXADataSource();
         database.setUrl(url);
         database.setUser("postgres");
-        return database;
+        return jta.get().wrapDataSource(database);
     }
 
     static class Orders {
