@@ -30,6 +30,10 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
         this.relay = relay;
     }
 
+    public boolean hasBranchOf(Transaction transaction) {
+        return byCall.containsKey(transaction);
+    }
+
     /** Returns the branch of a call. The first use enlists it, and throws as {@link Transaction#enlist} does. */
     public MessageBranch branchOf(Transaction transaction) {
         MessageBranch known = byCall.get(transaction);

@@ -55,6 +55,7 @@ public final class JoinedWork {
     private final Context context;
     private final LockWaits lockWaits;
     private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
+    private int withdrawableBranches;
 
     public JoinedWork(Transaction transaction, Context context) {
         this.transaction = transaction;
@@ -94,6 +95,16 @@ public final class JoinedWork {
     public int otherBranches() {
         long own = branches.values().stream().filter(JoinedBranch::isXa).count();
         return transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() - (int) own : 0;
+    }
+
+    /** Counts those of the {@linkplain #otherBranches other branches} that a local rollback cannot undo. */
+    public int irreversibleBranches() {
+        return otherBranches() - withdrawableBranches;
+    }
+
+    /** Records that a branch was opened from which a local rollback withdraws its own work. */
+    public void withdrawableBranchOpened() {
+        withdrawableBranches++;
     }
 
     /** Dooms the transaction if a handle has work that it neither committed nor rolled back. */

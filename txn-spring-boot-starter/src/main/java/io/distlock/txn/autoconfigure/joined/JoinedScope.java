@@ -16,7 +16,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * The synchronization scope of a joined local transaction. Its commit hands the after-callbacks to the distributed transaction. Its
- * rollback undoes only SQL, so it dooms the distributed transaction if other branches were opened meanwhile. Confined to one thread.
+ * rollback undoes only SQL and messages, so it dooms the distributed transaction if other branches were opened meanwhile. Confined to one
+ * thread.
  */
 final class JoinedScope implements TransactionSynchronization {
 
@@ -37,7 +38,7 @@ final class JoinedScope implements TransactionSynchronization {
         this.work = work;
         this.callbacks = callbacks;
         this.hasCommit = hasCommit;
-        this.branchesBefore = work.otherBranches();
+        this.branchesBefore = work.irreversibleBranches();
     }
 
     /** For a transaction that has just begun. */
@@ -75,7 +76,7 @@ final class JoinedScope implements TransactionSynchronization {
 
     @Override
     public void savepoint(Object savepoint) {
-        branchesAtSavepoints.put(savepoint, work.otherBranches());
+        branchesAtSavepoints.put(savepoint, work.irreversibleBranches());
     }
 
     @Override
@@ -96,9 +97,9 @@ final class JoinedScope implements TransactionSynchronization {
     }
 
     private void doomIfBranchesSince(int count) {
-        if (work.otherBranches() > count && transaction.rollbackCause().isEmpty()) {
+        if (work.irreversibleBranches() > count && transaction.rollbackCause().isEmpty()) {
             transaction.setRollbackOnly(new TransactionRolledBackException(
-                    "%s rolled back after it had called a service, run a TCC step or sent a message, which cannot be undone separately"
+                    "%s rolled back after it had called a service or run a TCC step, which cannot be undone separately"
                             .formatted(name)));
         }
     }

@@ -192,6 +192,11 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     }
 
     @Override
+    public void messageBranchOpened() {
+        work.withdrawableBranchOpened();
+    }
+
+    @Override
     public boolean isUntouched() {
         return !work.hasWritten() && work.otherBranches() == 0;
     }

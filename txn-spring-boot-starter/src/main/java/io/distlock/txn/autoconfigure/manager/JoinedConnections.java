@@ -33,6 +33,9 @@ public interface JoinedConnections extends JoinedResource {
     /** Hides the distributed transaction from Spring until the scope is closed, so that a handler runs as it does when called alone. */
     Scope enterHandler();
 
+    /** A branch for messages was opened. It does not prevent a local rollback, which withdraws the messages that it covers. */
+    void messageBranchOpened();
+
     /** Whether nothing was written, here or in another branch. */
     boolean isUntouched();
 }

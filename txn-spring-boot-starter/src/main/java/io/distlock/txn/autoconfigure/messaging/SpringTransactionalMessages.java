@@ -50,8 +50,13 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         if (ThreadTransaction.isEnding(distributed.get())) {
             throw LocalOutbox.tooLate();
         }
+        Optional<JoinedConnections> joined = JoinedConnections.current();
+        if (joined.isPresent() && !participant.hasBranchOf(distributed.get())) {
+            var unused = participant.branchOf(distributed.get());
+            joined.get().messageBranchOpened();
+        }
         // Without joined connections, an incoming call has no savepoints, and a synchronization would make it wait for its outcome.
-        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || JoinedConnections.current().isPresent());
+        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || joined.isPresent());
     }
 
     private String add(Transaction transaction, Function<String, StoredMessage> stored, boolean canRollBackInPart) {

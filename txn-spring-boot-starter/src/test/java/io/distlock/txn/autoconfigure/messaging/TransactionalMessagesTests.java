@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -42,13 +42,30 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which transaction a message follows, with and without XA. A recording broker replaces Kafka. */
+/** Which transaction a message follows, in every mode. A recording broker replaces Kafka. */
 @ParameterizedClass
-@ValueSource(booleans = {false, true})
+@EnumSource(TransactionalMessagesTests.Mode.class)
 class TransactionalMessagesTests {
 
+    enum Mode {
+        WITHOUT_XA("distlock.txn.xa.enabled=false"),
+        JTA("distlock.txn.xa.enabled=true"),
+        JOINED("distlock.txn.services=order");
+
+        private final String property;
+
+        Mode(String property) {
+            this.property = property;
+        }
+
+        /** For what JTA does not support, such as savepoints and the application's own manager. */
+        Mode withoutJta() {
+            return this == JTA ? WITHOUT_XA : this;
+        }
+    }
+
     @Parameter
-    boolean xa;
+    Mode mode;
 
     private final RecordingBroker broker = new RecordingBroker();
 
@@ -117,7 +134,7 @@ class TransactionalMessagesTests {
 
     @Test
     void rollbackToASavepointWithdrawsItsMessages() {
-        run(runner(false), app -> {
+        run(runner(mode.withoutJta()), app -> {
             app.distributed(() -> app.local(Propagation.REQUIRED, () -> {
                 app.send("before");
                 assertThatIllegalStateException()
@@ -126,6 +143,19 @@ class TransactionalMessagesTests {
             }));
 
             app.assertDelivered("before", "kept");
+        });
+    }
+
+    @Test
+    void firstMessageIsWithdrawnLikeAnyOther() {
+        run(runner(mode.withoutJta()), app -> {
+            app.distributed(() -> app.local(Propagation.REQUIRED, () -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("nested")));
+                app.send("kept");
+            }));
+
+            app.assertDelivered("kept");
         });
     }
 
@@ -146,7 +176,7 @@ class TransactionalMessagesTests {
     /** Without auto-commit, nothing else would commit the connection again. */
     @Test
     void messageAfterALocalCommitIsNotLost() {
-        run(runner(false).withPropertyValues("spring.datasource.hikari.auto-commit=false"), app -> {
+        run(runner(mode.withoutJta()).withPropertyValues("spring.datasource.hikari.auto-commit=false"), app -> {
             app.local(Propagation.REQUIRED, () -> afterCommit(() -> app.send("late")));
 
             app.assertDelivered("late");
@@ -155,7 +185,7 @@ class TransactionalMessagesTests {
 
     @Test
     void localTransactionInAnotherSchemaIsRejected() {
-        run(runner(false), app -> assertThatIllegalStateException()
+        run(runner(mode.withoutJta()), app -> assertThatIllegalStateException()
                 .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
                     app.jdbc().execute("CREATE SCHEMA tenant; SET SCHEMA tenant");
                     app.send("a");
@@ -165,7 +195,7 @@ class TransactionalMessagesTests {
 
     @Test
     void messageAfterAChangeOfSchemaIsRejected() {
-        run(runner(false), app -> assertThatIllegalStateException()
+        run(runner(mode.withoutJta()), app -> assertThatIllegalStateException()
                 .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
                     app.jdbc().execute("CREATE SCHEMA tenant");
                     app.jdbc().execute("CREATE TABLE tenant.distlock_txn_branch AS TABLE distlock_txn_branch");
@@ -178,7 +208,7 @@ class TransactionalMessagesTests {
 
     @Test
     void localTransactionReachesTheDatabaseThroughARouter() {
-        run(base(false), app -> {
+        run(base(mode.withoutJta()), app -> {
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
                 @Override
                 protected Object determineCurrentLookupKey() {
@@ -199,7 +229,7 @@ class TransactionalMessagesTests {
         DefaultKafkaProducerFactory<String, String> producers = new DefaultKafkaProducerFactory<>(Map.of());
         producers.setTransactionIdPrefix("tx-");
 
-        base(false)
+        base(mode.withoutJta())
                 .withBean(
                         "kafkaTransactionManager",
                         KafkaTransactionManager.class,
@@ -210,7 +240,7 @@ class TransactionalMessagesTests {
 
     @Test
     void transactionThatHoldsTheLastConnectionOfThePoolCommits() {
-        ApplicationContextRunner single = base(xa).withPropertyValues(
+        ApplicationContextRunner single = base(mode).withPropertyValues(
                         "spring.datasource.hikari.maximum-pool-size=1", "distlock.txn.log.scope=service");
         run(single, app -> {
             app.distributed(() -> app.local(Propagation.REQUIRED, () -> {
@@ -239,7 +269,7 @@ class TransactionalMessagesTests {
 
     @Test
     void isOffByDefault() {
-        base(xa).withPropertyValues("distlock.txn.messages.enabled=false")
+        base(mode).withPropertyValues("distlock.txn.messages.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(TransactionalMessages.class));
     }
 
@@ -262,7 +292,7 @@ class TransactionalMessagesTests {
         });
     }
 
-    private ApplicationContextRunner base(boolean withXa) {
+    private ApplicationContextRunner base(Mode selected) {
         return new ApplicationContextRunner()
                 .withUserConfiguration(Application.class)
                 .withBean(RecordingBroker.class, () -> broker)
@@ -271,17 +301,18 @@ class TransactionalMessagesTests {
                         "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
                         "distlock.strict=true",
                         "distlock.initialize-schema=always",
-                        "distlock.txn.xa.enabled=" + withXa,
+                        selected.property,
+                        "distlock.txn.http.enabled=false",
                         "distlock.txn.messages.enabled=true",
                         "distlock.txn.messages.retry-interval=1h");
     }
 
-    private ApplicationContextRunner runner(boolean withXa) {
-        return base(withXa).withBean(Steps.class);
+    private ApplicationContextRunner runner(Mode selected) {
+        return base(selected).withBean(Steps.class);
     }
 
     private void run(ThrowingConsumer<App> test) {
-        run(runner(xa), test);
+        run(runner(mode), test);
     }
 
     private void run(ApplicationContextRunner runner, ThrowingConsumer<App> test) {
