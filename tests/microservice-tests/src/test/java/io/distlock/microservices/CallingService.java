@@ -1,6 +1,7 @@
 package io.distlock.microservices;
 
 import com.google.protobuf.StringValue;
+import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.CallOptions;
@@ -37,7 +38,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
             CallingService.StockInstance.class
         })
 @ImportHttpServices(group = "stock", types = CallingService.StockExchange.class)
-@Import({CallingService.Fallback.class, InProcessTransport.class})
+@Import({CallingService.Fallback.class, CallingService.Separate.class, InProcessTransport.class})
 @SuppressWarnings("removal") // RestTemplate
 class CallingService {
 
@@ -158,6 +159,20 @@ class CallingService {
 
         @PostExchange("/calls/{id}")
         String record(@PathVariable String id);
+    }
+
+    static class Separate {
+
+        private final ApplicationContext beans;
+
+        Separate(ApplicationContext beans) {
+            this.beans = beans;
+        }
+
+        @DistributedTransaction
+        public @Nullable String call(Client client, String id) {
+            return client.call(beans, id);
+        }
     }
 
     static class Fallback implements Stock, ThirdParty {

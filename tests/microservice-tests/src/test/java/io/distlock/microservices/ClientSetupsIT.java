@@ -46,7 +46,7 @@ class ClientSetupsIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster();
+        cluster = Cluster.joining("stock");
         direct = Cluster.address(cluster.start("stock", RecordingService.class)).toString();
         order = cluster.start(
                 "order",

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -42,11 +43,28 @@ final class Cluster implements AutoCloseable {
     private final Set<String> databases = ConcurrentHashMap.newKeySet();
     private final Socket reservedPort = reservePort();
     private final Deque<ConfigurableApplicationContext> instances = new ConcurrentLinkedDeque<>();
+    private final Function<String, ServiceMode> modes;
     private volatile boolean listsDeadInstance;
+
+    /** For tests of one mode: a service runs under JTA, unless it is started with another configuration. */
+    Cluster() {
+        this(service -> ServiceMode.JTA);
+    }
+
+    private Cluster(Function<String, ServiceMode> modes) {
+        this.modes = modes;
+    }
+
+    /** For tests that pass in every {@link ServiceMode}. By default, these services join their connections and the others use JTA. */
+    static Cluster joining(String... services) {
+        return new Cluster(service ->
+                (List.of(services).contains(service) ? ServiceMode.JOINED : ServiceMode.JTA).unlessOverridden());
+    }
 
     ConfigurableApplicationContext start(String service, Class<?> application, String... properties) {
         ConfigurableApplicationContext instance = new SpringApplicationBuilder(application)
                 .initializers(context -> context.getBeanFactory().registerSingleton("registry", new Registry()))
+                .properties(modes.apply(service).configuration())
                 .properties("spring.application.name=" + service, "spring.datasource.url=" + url(service))
                 .properties(DatabaseServer.isPostgres() ? Map.of("spring.datasource.username", "postgres") : Map.of())
                 .run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new));

@@ -2,7 +2,6 @@ package io.distlock.microservices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionId;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
-import org.springframework.boot.jdbc.XADataSourceWrapper;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -54,7 +53,7 @@ class DifferingInstancesIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster();
+        cluster = Cluster.joining();
         for (String database : List.of("stock", "green")) {
             cluster.jdbc(database).sql("CREATE TABLE calls (id VARCHAR(80))").update();
         }
@@ -180,9 +179,9 @@ class DifferingInstancesIT {
     static class Stock {
 
         @Bean
-        DataSource dataSource(XADataSourceWrapper wrapper, @Value("${stock:${spring.datasource.url}}") String url)
+        DataSource dataSource(ApplicationContext application, @Value("${stock:${spring.datasource.url}}") String url)
                 throws Exception {
-            return wrapper.wrapDataSource(DatabaseUrl.xaDataSource(url));
+            return ServiceMode.dataSource(application, url, ShopDatabases.ADMINISTRATOR);
         }
     }
 

@@ -69,11 +69,11 @@ class LockWaitIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster();
+        cluster = Cluster.joining("order");
         stock = Service.start("stock");
         String target = "distlock.txn.http.targets.stock.url=" + Cluster.address(stock.context());
         withXa = Service.start("order", target);
-        withoutXa = Service.start("account", target, "distlock.txn.xa.enabled=false");
+        withoutXa = Service.start("account", target, ServiceMode.JTA.configuration(), "distlock.txn.xa.enabled=false");
         serverDefault = millis(cluster.jdbc("stock"));
     }
 

@@ -34,7 +34,8 @@ import org.springframework.http.HttpStatus;
 
 /**
  * Three services under load, operated as the manual describes. In every scenario, the books balance, nothing stays prepared, and only the
- * orders of a crashed instance may fail. The scenarios share one shop, run in any order, and leave one instance of each service.
+ * orders of a crashed instance may fail. The scenarios share one shop, run in any order, and leave one instance of each service
+ * in its original {@link ServiceMode}.
  */
 @Tag("database")
 class OperationsIT {
@@ -62,9 +63,9 @@ class OperationsIT {
     static void start() {
         cluster = new Cluster();
         shop = new Shop(cluster, ShopDatabases.create(cluster, "production"));
-        Release first = Release.of(OLD_SECRET);
+        Release first = Release.of(OLD_SECRET, ServiceMode.JOINED);
         shop.start(STOCK, first);
-        shop.start(ACCOUNT, first.withRole(shop.databases().createRole(ACCOUNT, "first_role")));
+        shop.start(ACCOUNT, first.withOtherMode().withRole(shop.databases().createRole(ACCOUNT, "first_role")));
         shop.start(ORDER, first);
     }
 
@@ -136,12 +137,13 @@ class OperationsIT {
         shop.assertSettled();
     }
 
+    /** The first deployment also changes the mode of every service, and the second changes it back. */
     @Test
     void secretIsRotatedInThreeDeployments() {
         try (ShopCustomers customers = new ShopCustomers(shop)) {
-            deploySecrets(customers, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "old"));
-            deploySecrets(customers, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
-            deploySecrets(customers, Map.of(KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
+            deploySecrets(customers, Release::withOtherMode, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "old"));
+            deploySecrets(customers, Release::withOtherMode, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
+            deploySecrets(customers, UnaryOperator.identity(), Map.of(KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
         }
 
         shop.assertSettled();
@@ -158,9 +160,9 @@ class OperationsIT {
             try (ShopCustomers customers = new ShopCustomers(shop)) {
                 HeldOrder original = shop.hold(SPARE_ROW);
                 for (String service : List.of(STOCK, ACCOUNT, ORDER)) {
-                    boolean hasLedger = shop.instanceOf(service).release().hasLedger();
-                    Release release = Release.of(STAGING_SECRET);
-                    staging.start(service, hasLedger ? release.withLedger() : release);
+                    Release production = shop.instanceOf(service).release();
+                    Release release = Release.of(STAGING_SECRET, production.mode());
+                    staging.start(service, production.hasLedger() ? release.withLedger() : release);
                 }
                 HeldOrder copied = staging.hold(SPARE_ROW);
                 assertThat(copied.transaction().log())
@@ -255,12 +257,24 @@ class OperationsIT {
     }
 
     /** The initiator is deployed second, so that calls go from the former secrets to these, and the other way round. */
-    private static void deploySecrets(ShopCustomers customers, Map<String, String> secrets) {
+    private static void deploySecrets(ShopCustomers customers, UnaryOperator<Release> alongside, Map<String, String> secrets) {
         Map<String, String> former = shop.instanceOf(ORDER).release().secrets();
-        UnaryOperator<Release> change = release -> release.withSecrets(secrets);
-        deploy(customers, STOCK, change, () -> awaitCall(former, secrets));
+        UnaryOperator<Release> change = release -> alongside.apply(release).withSecrets(secrets);
+        deploy(customers, STOCK, change, () -> {
+            awaitCall(former, secrets);
+            awaitCommitsOfEachOther(shop.instancesOf(STOCK));
+        });
         deploy(customers, ORDER, change, () -> awaitCall(secrets, former));
         deploy(customers, ACCOUNT, change, () -> awaitCall(secrets, secrets));
+    }
+
+    private static void awaitCommitsOfEachOther(List<ShopInstance> pair) {
+        for (int i = 0; i < 2; i++) {
+            ShopInstance called = pair.get(i);
+            ShopInstance commanded = pair.get(1 - i);
+            shop.await(commanded + " commits a branch of " + called, () -> commitsOf(called, commanded)
+                    .anyMatch(Request::succeeded));
+        }
     }
 
     private static void awaitCall(Map<String, String> callerSecrets, Map<String, String> receiverSecrets) {

@@ -46,7 +46,7 @@ class ServiceLogIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster();
+        cluster = Cluster.joining("order");
         stock = cluster.start(
                 "stock",
                 RecordingService.class,

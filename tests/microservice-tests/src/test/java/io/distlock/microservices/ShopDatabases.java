@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.sql.DataSource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -183,6 +185,10 @@ final class ShopDatabases {
     }
 
     record Login(String url, String user) {
+
+        DataSource dataSource(ApplicationContext application) throws Exception {
+            return ServiceMode.dataSource(application, url, user);
+        }
 
         Login through(TcpProxy proxy) {
             return new Login(url.replaceFirst("//[^/]+/", "//" + proxy.host() + ":" + proxy.port() + "/"), user);

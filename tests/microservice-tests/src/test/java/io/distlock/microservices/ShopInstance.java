@@ -40,6 +40,7 @@ final class ShopInstance {
     /** No order may fail because the machine is slow, and no timeout may resolve what the protocol has left behind. */
     private static final List<String> NEVER_EXPIRING = List.of(
             "distlock.txn.timeout",
+            "distlock.txn.lock-wait",
             "distlock.txn.participants.timeout",
             "distlock.txn.log.jdbc.lease",
             "distlock.txn.log.jdbc.ride-timeout",
@@ -62,22 +63,30 @@ final class ShopInstance {
      *
      * @param secrets the properties that configure them
      */
-    record Release(Map<String, String> secrets, String role, boolean hasLedger) {
+    record Release(Map<String, String> secrets, String role, boolean hasLedger, ServiceMode mode) {
 
-        static Release of(String secret) {
-            return new Release(Map.of(ShopMode.SECRET_PROPERTY, secret), ShopDatabases.ADMINISTRATOR, false);
+        static Release of(String secret, ServiceMode mode) {
+            return new Release(
+                    Map.of("distlock.txn.http.secret", secret),
+                    ShopDatabases.ADMINISTRATOR,
+                    false,
+                    mode.unlessOverridden());
         }
 
         Release withSecrets(Map<String, String> value) {
-            return new Release(value, role, hasLedger);
+            return new Release(value, role, hasLedger, mode);
         }
 
         Release withRole(String value) {
-            return new Release(secrets, value, hasLedger);
+            return new Release(secrets, value, hasLedger, mode);
         }
 
         Release withLedger() {
-            return new Release(secrets, role, true);
+            return new Release(secrets, role, true, mode);
+        }
+
+        Release withOtherMode() {
+            return new Release(secrets, role, hasLedger, mode.other().unlessOverridden());
         }
     }
 
@@ -169,7 +178,7 @@ final class ShopInstance {
 
     @Override
     public String toString() {
-        return service + " at " + address;
+        return "%s (%s) at %s".formatted(service, release.mode(), address);
     }
 
     private void registerBeans(SingletonBeanRegistry beans) {
@@ -185,7 +194,7 @@ final class ShopInstance {
     }
 
     private Map<String, Object> properties() {
-        Map<String, Object> properties = new HashMap<>(ShopMode.PROPERTIES);
+        Map<String, Object> properties = new HashMap<>(release.mode().properties());
         properties.putAll(release.secrets());
         properties.put(ShopServices.HAS_LEDGER, release.hasLedger());
         properties.put("spring.application.name", service);
@@ -199,6 +208,7 @@ final class ShopInstance {
         properties.put("server.port", 0);
         properties.put("spring.datasource.hikari.minimum-idle", 1);
         properties.put("distlock.strict", true);
+        properties.put("distlock.initialize-schema", "always");
 
         NEVER_EXPIRING.forEach(name -> properties.put(name, TestTimeout.NEVER.toString()));
         properties.put(

@@ -6,10 +6,10 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.http.HttpStatus;
@@ -43,14 +43,14 @@ class ShopServices {
 
     @Bean
     @Primary
-    DataSource dataSource(BeanFactory beans, ShopInstance instance) throws Exception {
-        return ShopMode.dataSource(beans, instance.login(instance.service()));
+    DataSource dataSource(ApplicationContext application, ShopInstance instance) throws Exception {
+        return instance.login(instance.service()).dataSource(application);
     }
 
     @Bean
     @ConditionalOnBooleanProperty(HAS_LEDGER)
-    DataSource ledger(BeanFactory beans, ShopInstance instance) throws Exception {
-        return ShopMode.dataSource(beans, instance.login(ShopDatabases.LEDGER));
+    DataSource ledger(ApplicationContext application, ShopInstance instance) throws Exception {
+        return instance.login(ShopDatabases.LEDGER).dataSource(application);
     }
 
     @RestController
@@ -92,8 +92,8 @@ class ShopServices {
                     .build();
         }
 
+        /** Has no local transaction, whose connection would limit the concurrent calls to the size of the pool. */
         @DistributedTransaction
-        @Transactional
         @PostMapping("/orders/{id}/{item}/{account}/{price}")
         public void place(
                 @PathVariable String id, @PathVariable int item, @PathVariable int account, @PathVariable int price) {

@@ -39,7 +39,6 @@ import org.springframework.http.HttpMethod;
 import org.springframework.mock.http.client.MockClientHttpRequest;
 import org.springframework.mock.http.client.MockClientHttpResponse;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 
@@ -59,8 +58,9 @@ class TransportContractIT {
 
     @BeforeAll
     static void start() {
-        cluster = new Cluster();
-        stock = cluster.start("stock", RecordingService.class, "distlock.txn.tcc.initialize-schema=never");
+        cluster = Cluster.joining("order", "account");
+        stock = cluster.start(
+                "stock", RecordingService.class, "distlock.txn.tcc.initialize-schema=never", "distlock.strict=false");
         account = cluster.start(
                 "account",
                 RecordingService.class,
@@ -303,12 +303,12 @@ class TransportContractIT {
 
     @Test
     void strictModeRejectsASeparateTransactionOnABreakerThread() {
-        TransactionTemplate separate = order.getBean(TransactionTemplate.class);
+        CallingService.Separate separate = order.getBean(CallingService.Separate.class);
 
         assertThatThrownBy(() -> inTransaction(() -> order.getBean(CircuitBreakerFactory.class)
                         .create("manual")
                         .run(
-                                () -> separate.execute(status -> Client.REST_CLIENT.call(order, id)),
+                                () -> separate.call(Client.REST_CLIENT, id),
                                 cause -> "fallback")))
                 .isInstanceOf(TransactionRolledBackException.class)
                 .hasStackTraceContaining("from a separate transaction that began on a circuit breaker's thread")
@@ -363,8 +363,10 @@ class TransportContractIT {
 
     @Test
     void withTargetsAloneTheseClientsWarnInsteadOfPropagating(CapturedOutput output) {
-        try (ConfigurableApplicationContext legacy =
-                startOrder("distlock.txn.http.services=", "distlock.txn.http.targets.stock.url=http://stock")) {
+        try (ConfigurableApplicationContext legacy = startOrder(
+                ServiceMode.JTA.configuration(),
+                "distlock.txn.http.services=",
+                "distlock.txn.http.targets.stock.url=http://stock")) {
             callAndRollBack(legacy, Client.FEIGN);
             callAndRollBack(legacy, Client.REST_TEMPLATE);
         }

@@ -44,7 +44,7 @@ class UnavailableServiceIT {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new Cluster();
+        cluster = Cluster.joining("order");
         stock = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
         account = start("account", "spring.jpa.open-in-view=false");
         order = start("order", "distlock.txn.http.targets.account.url=" + Cluster.address(account));
