@@ -497,7 +497,8 @@ final class EngineTransaction implements AdoptingTransaction {
     }
 
     private TransactionRolledBackException timedOut() {
-        return new TransactionRolledBackException("Transaction '%s' (%s) was not decided within its timeout of %s"
-                .formatted(options.name(), id, options.timeout()));
+        return new TransactionRolledBackException(
+                "Transaction '%s' (%s) was not decided within its timeout of %s. Set the timeout of its annotation, or distlock.txn.timeout"
+                        .formatted(options.name(), id, options.timeout()));
     }
 }

@@ -23,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,8 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     private final ReentrantLock work = new ReentrantLock();
     private final List<XaBranch> branches = new ArrayList<>(); // guarded by the lock
     private volatile int status = Status.STATUS_ACTIVE;
+    private volatile @Nullable Thread synchronizing;
+    private volatile boolean isMarkedBySynchronization;
     private volatile @Nullable Integer isolation;
     private volatile TransactionContext.@Nullable Suspended suspended;
 
@@ -184,7 +187,7 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     @Override
     public void registerSynchronization(Synchronization synchronization) throws RollbackException {
         requireSynchronizable();
-        if (transaction.rollbackCause().isPresent()) {
+        if (getStatus() == Status.STATUS_MARKED_ROLLBACK) {
             throw new RollbackException("%s can only roll back".formatted(name()));
         }
         synchronizations.add(synchronization);
@@ -247,7 +250,8 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     @Override
     public int getStatus() {
         int now = status;
-        return now == Status.STATUS_ACTIVE && transaction.rollbackCause().isPresent()
+        return now == Status.STATUS_ACTIVE
+                        && (isMarkedBySynchronization || transaction.rollbackCause().isPresent())
                 ? Status.STATUS_MARKED_ROLLBACK
                 : now;
     }
@@ -257,6 +261,14 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         if (status != Status.STATUS_ACTIVE && status != Status.STATUS_PREPARING) {
             throw new IllegalStateException("%s has ended".formatted(name()));
         }
+        if (Thread.currentThread().equals(synchronizing)) {
+            isMarkedBySynchronization = true; // Hibernate marks first, and then throws the real cause
+        } else {
+            markWithoutCause();
+        }
+    }
+
+    private void markWithoutCause() {
         if (transaction.rollbackCause().isEmpty()) {
             transaction.setRollbackOnly(
                     new TransactionRolledBackException("%s was marked as rollback-only".formatted(name())));
@@ -288,11 +300,22 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
      * Calls synchronizations before it commits; what one of them throws dooms the transaction. Does nothing if it can only roll back.
      */
     public void beforeCompletion() {
+        beforeCompletion(UnaryOperator.identity());
+    }
+
+    /** As {@link #beforeCompletion()}, with the translated exception of a synchronization as the cause of the rollback. */
+    public void beforeCompletion(UnaryOperator<RuntimeException> translation) {
         if (transaction.rollbackCause().isEmpty()) {
+            synchronizing = Thread.currentThread();
             try {
                 synchronizations.beforeCompletion();
             } catch (RuntimeException e) {
-                transaction.setRollbackOnly(e);
+                transaction.setRollbackOnly(translation.apply(e));
+            } finally {
+                synchronizing = null;
+                if (isMarkedBySynchronization) {
+                    markWithoutCause();
+                }
             }
         }
         status = Status.STATUS_PREPARING;

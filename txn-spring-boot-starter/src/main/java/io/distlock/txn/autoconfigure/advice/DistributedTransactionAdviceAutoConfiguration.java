@@ -56,6 +56,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
         DistributedTransactionManager manager =
                 new DistributedTransactionManager(engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
         listeners.orderedStream().forEach(manager::addListener);
+        manager.setJta(BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false));
         return new SpringTransactionCoordinator(engines, manager);
     }
 

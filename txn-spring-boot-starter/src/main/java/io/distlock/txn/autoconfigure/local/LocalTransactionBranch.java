@@ -3,12 +3,15 @@ package io.distlock.txn.autoconfigure.local;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
+import io.distlock.txn.autoconfigure.manager.AutoCommittedSql;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.UnboundEntityManagers;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
+import io.distlock.txn.xa.EnlistingDataSource;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,6 +32,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -48,6 +52,9 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     private final List<DecisionCarrier> carriers;
     private final Map<DecisionCarrier, TransactionMark> marks = new HashMap<>();
     private final Set<TransactionStatus> taking = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** For each method that also has {@code @DistributedTransaction}, the status of that, which shares its manual rollback. */
+    private final IdentityHashMap<TransactionStatus, TransactionStatus> sameMethod = new IdentityHashMap<>();
+
     private final Set<TransactionStatus> apart = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable TransactionStatus real;
     private @Nullable TransactionStatus suspension;
@@ -91,12 +98,20 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                 join(definition);
                 TransactionStatus status = manager.delegate().getTransaction(definition);
                 taking.add(status);
+                AnnotatedMethod.sharing(definition).ifPresent(outer -> sameMethod.put(status, outer));
                 return status;
             }
         }
     }
 
     void end(TransactionStatus status, boolean commit) {
+        TransactionStatus outer = sameMethod.remove(status);
+        if (outer != null
+                && status instanceof AbstractTransactionStatus own
+                && own.isLocalRollbackOnly()
+                && !own.hasSavepoint()) {
+            outer.setRollbackOnly();
+        }
         if (taking.remove(status) && (!commit || status.isRollbackOnly()) && !status.hasSavepoint()) {
             distributed
                     .transaction()
@@ -128,6 +143,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
         if (isBranch || definition.isReadOnly()) {
             return;
         }
+        requireNoXa();
         requireCoordinated();
         requireOnlyOne();
         try {
@@ -146,6 +162,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     private void beginReal(TransactionDefinition definition) {
         Runnable place = manager.limit().enter(distributed.transaction().remaining());
         try {
+            AutoCommittedSql.observe();
             SuspendedResources resources = SuspendedResources.suspend();
             try {
                 real = begin(first(definition), manager);
@@ -183,6 +200,25 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                 && distributed.isCoordinated()
                 && canCarryDecisionsOf(distributed.engine().log())) {
             lockWait = new LocalLockWait(manager.dataSource(), distributed.transaction(), limit.get());
+        }
+    }
+
+    /** The connection of an XA data source has already joined through JTA, and only JTA can commit it. */
+    private void requireNoXa() {
+        if (distributed.joined().stream().anyMatch(JoinedResource::takesEntities)
+                && isXa(manager.dataSource())) {
+            throw new IllegalTransactionStateException(
+                    ("Transaction manager '%s' runs local transactions on an XA DataSource, which cannot join a distributed transaction."
+                                    + " Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager")
+                            .formatted(manager.name()));
+        }
+    }
+
+    private static boolean isXa(DataSource dataSource) {
+        try {
+            return dataSource.isWrapperFor(EnlistingDataSource.class);
+        } catch (SQLException | RuntimeException cannotUnwrap) {
+            return false;
         }
     }
 

@@ -45,6 +45,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     private final transient StrictMode lenient = new StrictMode(false);
     private final transient JoinedConnections.@Nullable Factory connections;
 
+    private volatile boolean isJta;
+
     /**
      * @param timeout of transactions that set none
      * @param connections null unless the application's own connections join
@@ -59,6 +61,11 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         this.timeout = timeout;
         this.strict = strict;
         setTransactionSynchronization(SYNCHRONIZATION_ALWAYS);
+    }
+
+    /** Sets whether JTA enlists the application's connections, so that SQL outside {@code @Transactional} needs no warning. */
+    public void setJta(boolean jta) {
+        this.isJta = jta;
     }
 
     /**
@@ -133,6 +140,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                 begun.close();
                 throw e;
             }
+        } else if (!isJta) {
+            begun.joined(AutoCommittedSql.class, () -> new AutoCommittedSql(begun, lenient));
         }
     }
 
@@ -196,6 +205,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (status.hasTransaction() && status.isNewSynchronization()) {
             JoinedConnections.current().ifPresent(JoinedConnections::beforeCommit);
         }
+        AutoCommittedSql.observe();
         CalledMethods.current().ifPresent(methods -> methods.commit(status));
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
@@ -222,6 +232,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
+        AutoCommittedSql.observe();
         CalledMethods.current().ifPresent(methods -> methods.rollback(status));
         ThreadTransaction current = transaction(status).current();
         if (current.transaction().rollbackCause().isEmpty()) {

@@ -16,7 +16,12 @@ public final class RunningStep {
 
     /** Marks this thread until the scope is closed. */
     public static Scope enter() {
-        return resume(true);
+        AutoCommittedSql.observe();
+        Scope step = resume(true);
+        return () -> {
+            AutoCommittedSql.observe();
+            step.close();
+        };
     }
 
     /** Carries the result of {@link #isActive()} from another thread to this one, until the scope is closed. */

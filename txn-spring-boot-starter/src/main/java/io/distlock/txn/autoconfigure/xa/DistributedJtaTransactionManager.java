@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
@@ -12,6 +13,7 @@ import io.distlock.txn.xa.XaTransactionManager;
 import io.distlock.txn.xa.XaUserTransaction;
 import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.UserTransaction;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionObject;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -38,6 +41,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
 
     private static final String UNNAMED = "transaction";
     private static final int NAME_LENGTH_MAX = 128;
+    private static final long TIMEOUT_SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
     private final transient XaTransactionManager transactions;
     private final transient CalledMethodIsolation isolation;
@@ -67,6 +71,11 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
     }
 
     @Override
+    protected JtaTransactionObject doGetJtaTransaction(UserTransaction transaction) {
+        return new TransactionObject(transaction);
+    }
+
+    @Override
     protected void doJtaBegin(JtaTransactionObject object, TransactionDefinition definition)
             throws NotSupportedException, SystemException {
         if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED
@@ -75,9 +84,13 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
                     "%s declares propagation NESTED, which an incoming call of a distributed transaction does not support. Use REQUIRED"
                             .formatted(name(definition)));
         }
-        int seconds = determineTimeout(definition);
+        if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED
+                && ThreadTransaction.current().isPresent()) {
+            throw new NestedTransactionNotSupportedException(
+                    NestedMethodCheck.problem(name(definition)) + " " + NestedMethodCheck.REMEDY);
+        }
         transactions.begin(TransactionOptions.of(name(definition))
-                .withTimeout(seconds < 0 ? timeout : Duration.ofSeconds(seconds)));
+                .withTimeout(timeoutOf(definition).orElse(timeout)));
         if (definition.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT) {
             // Spring's levels are those of JDBC
             transactions.current().ifPresent(begun -> begun.setIsolation(definition.getIsolationLevel()));
@@ -90,13 +103,19 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         if (TransactionSynchronizationManager.getResource(SuspendedCall.class) instanceof SuspendedCall suspended) {
             suspended.guard(status, definition, transactions);
         }
+        if (status.hasTransaction()
+                && !status.isNewTransaction()
+                && status.getTransaction() instanceof TransactionObject object) {
+            object.sameMethod = AnnotatedMethod.sharing(definition).orElse(null);
+        }
         CalledMethods.current().ifPresent(methods -> methods.enter(
-                status,
-                name(definition),
-                Optional.of(determineTimeout(definition))
-                        .filter(seconds -> seconds > 0)
-                        .map(Duration::ofSeconds),
-                () -> isolation.apply(definition, name(definition))));
+                status, name(definition), timeoutOf(definition), () -> isolation.apply(definition, name(definition))));
+    }
+
+    /** That of the method or Spring Boot's default, within the range of the engine. In JTA, zero selects the manager's own. */
+    private Optional<Duration> timeoutOf(TransactionDefinition definition) {
+        int seconds = determineTimeout(definition);
+        return seconds > 0 ? Optional.of(Duration.ofSeconds(Math.min(seconds, TIMEOUT_SECONDS_MAX))) : Optional.empty();
     }
 
     @Override
@@ -130,16 +149,24 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
         super.doSetRollbackOnly(status);
+        if (status.isLocalRollbackOnly()
+                && status.getTransaction() instanceof TransactionObject object
+                && object.sameMethod != null) {
+            object.sameMethod.setRollbackOnly();
+        }
         CalledMethods.current().ifPresent(methods -> methods.rollback(status));
     }
 
+    /** After a failed flush, the transaction stays on the thread for the rollback that follows. */
     @Override
     protected void doCommit(DefaultTransactionStatus status) {
         ThreadTransaction current = current();
         try {
             current.commit();
         } finally {
-            current.leave();
+            if (ThreadTransaction.isEnding(current.transaction())) {
+                current.leave();
+            }
         }
     }
 
@@ -170,6 +197,17 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
     private static String name(TransactionDefinition definition) {
         String name = definition.getName();
         return name == null || name.isBlank() ? UNNAMED : name.substring(Math.max(0, name.length() - NAME_LENGTH_MAX));
+    }
+
+    /** The state of one transactional method. Confined to its thread. */
+    private static final class TransactionObject extends JtaTransactionObject {
+
+        /** The status of a {@code @DistributedTransaction} on the same method, which shares its manual rollback. */
+        private @Nullable TransactionStatus sameMethod;
+
+        TransactionObject(UserTransaction transaction) {
+            super(transaction);
+        }
     }
 
     /** An incoming call that holds row locks, which its handler expects to have been released by a commit. */

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.settings.ConditionalOnSwitch;
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
@@ -26,6 +27,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -50,9 +52,14 @@ public final class DistributedTransactionXaAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(TransactionManager.class)
     XaTransactionManager jtaTransactionManagerOfEngines(
-            TransactionEngines engines, DistributedTransactionProperties properties) {
+            TransactionEngines engines,
+            DistributedTransactionProperties properties,
+            ConfigurableListableBeanFactory beans) {
         return new XaTransactionManager(
-                new SpringTransactionContext(engines, new LockWaitLimit(properties.lockWait())),
+                new SpringTransactionContext(
+                        engines,
+                        new LockWaitLimit(properties.lockWait()),
+                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false))),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 
@@ -78,6 +85,25 @@ public final class DistributedTransactionXaAutoConfiguration {
         SpringInternals.verify();
         return new DistributedJtaTransactionManager(
                 transactions, properties.timeout(), primaryDataSource(beans), ServiceList.atomicity(environment));
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "org.springframework.boot.transaction.autoconfigure.TransactionManagerCustomizers")
+    JtaManagerCustomization xaManagerCustomization(ConfigurableListableBeanFactory beans) {
+        return new JtaManagerCustomization(beans);
+    }
+
+    /** Such a manager works outside distributed transactions, so released settings only warn. */
+    @Bean
+    OwnManagerCheck xaOwnManagerCheck(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new OwnManagerCheck(
+                beans,
+                ServiceList.areListed(environment) ? ServiceList.atomicity(environment) : new StrictMode(false));
+    }
+
+    @Bean
+    NestedMethodCheck xaNestedMethodCheck(ConfigurableListableBeanFactory beans) {
+        return new NestedMethodCheck(beans);
     }
 
     @Bean

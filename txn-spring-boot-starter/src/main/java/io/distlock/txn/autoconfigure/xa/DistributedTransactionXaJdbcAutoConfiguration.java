@@ -4,6 +4,7 @@ import io.distlock.spring.settings.ConditionalOnSwitch;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -32,9 +33,13 @@ public final class DistributedTransactionXaJdbcAutoConfiguration {
             ObjectProvider<XaTransactionManager> transactions,
             XaResources resources,
             XaProperties properties,
-            Environment environment) {
+            Environment environment,
+            ConfigurableListableBeanFactory beans) {
         return new PooledXaDataSourceWrapper(
-                transactions::getObject, resources, properties, pool -> Binder.get(environment)
-                        .bind("spring.datasource.hikari", Bindable.ofInstance(pool)));
+                transactions::getObject,
+                resources,
+                properties,
+                pool -> Binder.get(environment).bind("spring.datasource.hikari", Bindable.ofInstance(pool)),
+                new PoolDriverSettings(beans));
     }
 }

@@ -17,23 +17,32 @@ final class PooledXaDataSourceWrapper implements XADataSourceWrapper {
     private final XaResources resources;
     private final XaProperties properties;
     private final Consumer<HikariDataSource> settings;
+    private final PoolDriverSettings driverSettings;
 
     /** @param settings applies {@code spring.datasource.hikari.*} */
     PooledXaDataSourceWrapper(
             Supplier<XaTransactionManager> transactions,
             XaResources resources,
             XaProperties properties,
-            Consumer<HikariDataSource> settings) {
+            Consumer<HikariDataSource> settings,
+            PoolDriverSettings driverSettings) {
         this.transactions = transactions;
         this.resources = resources;
         this.properties = properties;
         this.settings = settings;
+        this.driverSettings = driverSettings;
     }
 
     @Override
     public DataSource wrapDataSource(XADataSource dataSource) {
         HikariDataSource pool = new HikariDataSource();
         settings.accept(pool);
-        return XaPoolDataSource.of(dataSource, pool, transactions, resources, properties.carryDecisions());
+        return XaPoolDataSource.of(
+                dataSource,
+                pool,
+                transactions,
+                resources,
+                properties.carryDecisions(),
+                bean -> driverSettings.apply(bean, dataSource, pool.getDataSourceProperties()));
     }
 }

@@ -16,6 +16,8 @@ import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -31,8 +33,10 @@ final class SpringTransactionContext implements TransactionContext {
 
     private final TransactionEngines engines;
     private final LockWaitLimit lockWait;
+    private final FlushFailures flushFailures;
 
-    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait) {
+    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures) {
+        this.flushFailures = flushFailures;
         this.engines = engines;
         this.lockWait = lockWait;
     }
@@ -57,7 +61,7 @@ final class SpringTransactionContext implements TransactionContext {
     public void seen(XaTransaction transaction) {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
-                .ifPresent(managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction)));
+                .ifPresent(managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction, flushFailures)));
     }
 
     @Override
@@ -131,10 +135,13 @@ final class SpringTransactionContext implements TransactionContext {
     private static final class Joined implements JoinedResource {
 
         private final XaTransaction transaction;
+        private final FlushFailures flushFailures;
         private Runnable resumeSessions = () -> {};
+        private @Nullable DataAccessException flushFailure;
 
-        Joined(XaTransaction transaction) {
+        Joined(XaTransaction transaction, FlushFailures flushFailures) {
             this.transaction = transaction;
+            this.flushFailures = flushFailures;
         }
 
         /** XA sessions stay with their branch: each transaction has its own. */
@@ -158,9 +165,16 @@ final class SpringTransactionContext implements TransactionContext {
             return true;
         }
 
+        /** A failed flush is thrown, so that Spring rolls back and passes it on. An incoming call only votes no. */
         @Override
         public void beforeCompletion() {
-            transaction.beforeCompletion();
+            transaction.beforeCompletion(failure -> {
+                flushFailure = flushFailures.translate(failure).orElse(null);
+                return flushFailure == null ? failure : flushFailure;
+            });
+            if (flushFailure != null && !(transaction.transaction() instanceof IncomingCall)) {
+                throw flushFailure;
+            }
         }
 
         /** An incoming call learns its outcome later, through Spring's synchronizations. */

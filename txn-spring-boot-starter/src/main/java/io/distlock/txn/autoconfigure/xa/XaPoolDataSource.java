@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
@@ -30,17 +31,20 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     private final HikariDataSource pool;
     private final Supplier<XaTransactionManager> transactions;
     private final XaResources resources;
+    private final Consumer<String> configureDriver;
     private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
     private final AtomicReference<@Nullable XaParticipant> participant;
 
+    /** Creates one whose driver is configured as soon as the name of its bean is known. */
     static XaPoolDataSource of(
             XADataSource database,
             HikariDataSource pool,
             Supplier<XaTransactionManager> transactions,
             XaResources resources,
-            boolean carriesDecisions) {
+            boolean carriesDecisions,
+            Consumer<String> configureDriver) {
         pool.setDataSource(new PoolCredentialsXaDataSource(database, pool).unpooled());
-        return new XaPoolDataSource(database, pool, transactions, resources, carriesDecisions, new AtomicReference<>());
+        return new XaPoolDataSource(database, pool, transactions, resources, carriesDecisions, configureDriver, new AtomicReference<>());
     }
 
     private XaPoolDataSource(
@@ -49,12 +53,14 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
             Supplier<XaTransactionManager> transactions,
             XaResources resources,
             boolean carriesDecisions,
+            Consumer<String> configureDriver,
             AtomicReference<@Nullable XaParticipant> participant) {
         super(() -> named(participant.get()), pool, transactions, pool::evictConnection, carriesDecisions);
         this.database = database;
         this.pool = pool;
         this.transactions = transactions;
         this.resources = resources;
+        this.configureDriver = configureDriver;
         this.participant = participant;
     }
 
@@ -69,6 +75,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
 
     @Override
     public void setBeanName(String name) {
+        configureDriver.accept(name);
         participant.set(resources.register(
                 name,
                 XaSource.of(new PoolCredentialsXaDataSource(database, pool)),

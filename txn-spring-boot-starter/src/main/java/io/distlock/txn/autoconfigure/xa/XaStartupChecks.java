@@ -53,7 +53,7 @@ final class XaStartupChecks implements SmartInitializingSingleton {
         }
     }
 
-    private static boolean isXa(DataSource dataSource) {
+    static boolean isXa(DataSource dataSource) {
         try {
             return dataSource instanceof EnlistingDataSource || dataSource.isWrapperFor(EnlistingDataSource.class);
         } catch (java.sql.SQLException | RuntimeException e) {

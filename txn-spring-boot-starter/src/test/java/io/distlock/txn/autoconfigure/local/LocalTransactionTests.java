@@ -2,22 +2,37 @@ package io.distlock.txn.autoconfigure.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
+import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.autoconfigure.manager.CalledMethods;
+import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -30,6 +45,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -332,6 +348,63 @@ class LocalTransactionTests {
                     }));
 
             assertThat(work.seenByOthers()).isEmpty();
+        });
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void statementThatSurvivesARollbackIsReportedOnce(CapturedOutput output) {
+        String warning = "Transaction 'test' ran SQL outside any @Transactional method";
+        run((work, context) -> {
+            Runnable fail = () -> {
+                throw new IllegalArgumentException();
+            };
+            work.distributed(() -> work.insert("committed"));
+            assertThatExceptionOfType(IllegalArgumentException.class)
+                    .isThrownBy(() -> work.distributed(() -> {
+                        work.local(() -> work.insert("undone"));
+                        work.insert("undone too");
+                        work.local(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> work.insert("independent"));
+                        fail.run();
+                    }));
+            assertThatExceptionOfType(IllegalArgumentException.class)
+                    .isThrownBy(() -> work.distributed(() -> {
+                        try (TransactionCoordinator.Scope step = RunningStep.enter()) {
+                            work.insert("compensated");
+                        }
+                        fail.run();
+                    }));
+            assertThat(output).doesNotContain(warning);
+
+            for (int i = 0; i < 2; i++) {
+                assertThatExceptionOfType(UnexpectedRollbackException.class)
+                        .isThrownBy(() -> work.distributed(() -> {
+                            work.insert("survives");
+                            assertThatExceptionOfType(IllegalArgumentException.class)
+                                    .isThrownBy(() -> work.local(fail));
+                        }));
+            }
+
+            assertThat(work.seenByOthers()).containsExactly("committed", "independent", "compensated", "survives", "survives");
+            assertThat(output).containsOnlyOnce(warning);
+        });
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void autoCommittedStatementOfAnIncomingCallIsReportedAtItsVote(CapturedOutput output) {
+        run((work, context) -> {
+            RunningEngine engine = context.getBean(TransactionEngines.class).engine("");
+            IncomingCall call = mock(IncomingCall.class, delegatesTo(engine.begin(TransactionOptions.of("remote"))));
+            doReturn(mock(CalledMethods.class)).when(call).methods();
+            PlatformTransactionManager manager =
+                    context.getBean(SpringTransactionCoordinator.class).manager();
+
+            TransactionStatus status = manager.getTransaction(new ExistingTransactionDefinition(engine, call));
+            work.insert("a");
+            manager.commit(status);
+
+            assertThat(output).containsOnlyOnce("An incoming call ran SQL outside any @Transactional method");
         });
     }
 

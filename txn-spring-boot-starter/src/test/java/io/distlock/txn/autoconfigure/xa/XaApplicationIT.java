@@ -11,6 +11,8 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.jms.ConnectionFactory;
+import jakarta.persistence.EntityManager;
+import jakarta.transaction.RollbackException;
 import jakarta.transaction.UserTransaction;
 import java.sql.SQLException;
 import java.util.List;
@@ -22,12 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.postgresql.util.PSQLException;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jms.core.JmsTemplate;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -161,13 +165,46 @@ class XaApplicationIT {
         orders().place(3, false);
         assertThat(messages()).containsExactly("order 3");
 
-        assertThatExceptionOfType(Exception.class)
+        assertThatExceptionOfType(DataIntegrityViolationException.class)
                 .isThrownBy(() -> orders().place(3, false))
-                .satisfies(thrown -> assertThat(thrown)
-                        .isInstanceOfAny(UnexpectedRollbackException.class, DataAccessException.class)
-                        .hasStackTraceContaining("purchase_pkey"));
+                .withMessageContaining("purchase_pkey");
 
         assertThat(messages()).isEmpty();
+    }
+
+    @Test
+    void failedFlushOfADistributedTransactionKeepsItsTypeAndRollsBackEveryBranch() {
+        ordersDatabase.sql("insert into purchase (id) values (20)").update();
+
+        assertThatExceptionOfType(DataIntegrityViolationException.class)
+                .isThrownBy(() -> orders().placeWithEverything(20, false));
+
+        assertThat(count("bill")).isZero();
+        assertThat(stock(20)).isEqualTo("released");
+    }
+
+    @Test
+    void staleEntityFailsAsItDoesWithoutJta() {
+        ordersDatabase.sql("insert into purchase (id) values (21)").update();
+        EntityManager entities = context.getBean(EntityManager.class);
+
+        assertThatExceptionOfType(ObjectOptimisticLockingFailureException.class)
+                .isThrownBy(() -> context.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
+                    entities.find(XaApplication.Purchase.class, 21L).sku = "pen";
+                    ordersDatabase.sql("delete from purchase").update();
+                }));
+    }
+
+    @Test
+    void failedFlushIsTheCauseOfTheRollbackOfAUserTransaction() throws Exception {
+        ordersDatabase.sql("insert into purchase (id) values (22)").update();
+        UserTransaction transaction = context.getBean(UserTransaction.class);
+        transaction.begin();
+        orders().place(22, false);
+
+        assertThatExceptionOfType(RollbackException.class)
+                .isThrownBy(transaction::commit)
+                .withRootCauseInstanceOf(PSQLException.class);
     }
 
     @Test

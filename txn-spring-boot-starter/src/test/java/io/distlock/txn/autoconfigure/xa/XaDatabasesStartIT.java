@@ -7,11 +7,14 @@ import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.xa.UnpooledXaDataSource;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
+import org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -58,6 +61,42 @@ class XaDatabasesStartIT {
                         assertThat(count(orders)).isEqualTo(1);
                         assertThat(count(billing)).isEqualTo(1);
                         assertThat(server.preparedTransactions()).isZero();
+                    });
+        }
+    }
+
+    @Test
+    void driverPropertiesOfThePoolApplyToItsConnectionsAndToThoseOfRecovery() {
+        try (DatabaseServer server = DatabaseServer.start()) {
+            server.createDatabase("orders");
+            String url = server.jdbcUrl("orders");
+            boolean isPostgres = url.startsWith("jdbc:postgresql:");
+            String property = isPostgres
+                    ? "options=-c lock_timeout=7s"
+                    : "sessionVariables=time_zone='+07:00',lock_wait_timeout=7";
+            String query = isPostgres ? "SHOW lock_timeout" : "SELECT CONCAT(@@lock_wait_timeout, 's', @@time_zone)";
+            String expected = isPostgres ? "7s" : "7s+07:00";
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(
+                            DistributedTransactionAutoConfiguration.class,
+                            DistributedTransactionXaAutoConfiguration.class,
+                            DistributedTransactionXaJdbcAutoConfiguration.class,
+                            XADataSourceAutoConfiguration.class))
+                    .withPropertyValues(
+                            "distlock.txn.xa.enabled=true",
+                            "distlock.txn.log.type=memory",
+                            "distlock.txn.log.memory.allowed=true",
+                            "spring.datasource.url=" + url,
+                            "spring.datasource.username=" + (isPostgres ? "postgres" : ""), // otherwise in the URL
+                            "spring.datasource.hikari.data-source-properties." + property)
+                    .run(context -> {
+                        DataSource pool = context.getBean(DataSource.class);
+                        assertThat(new JdbcTemplate(pool).queryForObject(query, String.class))
+                                .isEqualTo(expected);
+
+                        DataSource driver = new UnpooledXaDataSource(pool.unwrap(XADataSource.class));
+                        assertThat(new JdbcTemplate(driver).queryForObject(query, String.class))
+                                .isEqualTo(expected);
                     });
         }
     }

@@ -1,0 +1,62 @@
+package io.distlock.txn.autoconfigure.xa;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import javax.sql.XADataSource;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceProperties;
+import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
+import org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration;
+
+/**
+ * Passes {@code spring.datasource.hikari.data-source-properties} to the driver, which HikariCP omits when it is given a ready data source. As
+ * without JTA, they apply only to the data source that Spring Boot creates: a schema or certificate would be wrong for another database.
+ * Thread-safe.
+ */
+record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
+
+    private static final String PROPERTY = "spring.datasource.hikari.data-source-properties";
+    private static final Log logger = LogFactory.getLog(PoolDriverSettings.class);
+
+    /** Applies them before the first connection. Those that cannot apply only warn, because drivers also ignore unknown names. */
+    void apply(String bean, XADataSource database, Properties properties) {
+        if (properties.isEmpty()) {
+            return;
+        }
+        if (!isCreatedByBoot(bean)) {
+            logger.warn("%s does not apply to '%s', because the application creates its XADataSource. Set %s on that XADataSource."
+                    .formatted(PROPERTY, bean, properties.keySet()));
+            return;
+        }
+        JdbcConnectionDetails details = beans.getBean(JdbcConnectionDetails.class);
+        Map<String, String> explicit =
+                new HashMap<>(beans.getBean(DataSourceProperties.class).getXa().getProperties());
+        String user = details.getUsername();
+        if (user != null) {
+            explicit.putIfAbsent("user", user);
+        }
+        String password = details.getPassword();
+        if (password != null) {
+            explicit.putIfAbsent("password", password);
+        }
+        String url = explicit.getOrDefault("url", explicit.getOrDefault("URL", details.getJdbcUrl()));
+        List<String> ignored = new DriverProperties(database, url, explicit).apply(properties);
+        if (!ignored.isEmpty()) {
+            logger.warn(("%s in %s have no effect on '%s': %s does not accept them, or they are already set to other values."
+                            + " Set them only in the URL or in spring.datasource.xa.properties.")
+                    .formatted(ignored, PROPERTY, bean, database.getClass().getName()));
+        }
+    }
+
+    private boolean isCreatedByBoot(String bean) {
+        return beans.containsBeanDefinition(bean)
+                && XADataSourceAutoConfiguration.class
+                        .getName()
+                        .equals(beans.getBeanDefinition(bean).getFactoryBeanName())
+                && beans.getBeanNamesForType(XADataSource.class, true, false).length == 0;
+    }
+}
