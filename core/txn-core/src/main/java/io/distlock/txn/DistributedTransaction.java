@@ -50,6 +50,12 @@ public @interface DistributedTransaction {
     /** Whether a branch that failed dooms the transaction although its exception was caught. */
     boolean rollbackOnBranchFailure() default true;
 
+    /**
+     * Declares that no remote call of the transaction needs the writes of another call or of its callers, which it cannot see. This
+     * allows calls to different handlers of one database, and callbacks. It applies where the transaction begins, for all services.
+     */
+    boolean independentCalls() default false;
+
     /** When the call returns after it was decided to commit. */
     Completion completion() default Completion.SYNC;
 

@@ -9,9 +9,10 @@ import java.time.Duration;
  * @param timeout until it must be decided to commit, else it rolls back; 1 ms to 1 day
  * @param completion when the call that commits returns
  * @param rollbackOnBranchFailure whether a branch that failed dooms the transaction although the exception was caught
+ * @param independentCalls see {@link DistributedTransaction#independentCalls}
  */
 public record TransactionOptions(
-        String name, Duration timeout, Completion completion, boolean rollbackOnBranchFailure) {
+        String name, Duration timeout, Completion completion, boolean rollbackOnBranchFailure, boolean independentCalls) {
 
     /** What applies if nothing else is said. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
@@ -31,20 +32,29 @@ public record TransactionOptions(
         }
     }
 
+    /** Options of a transaction whose calls may depend on each other. */
+    public TransactionOptions(String name, Duration timeout, Completion completion, boolean rollbackOnBranchFailure) {
+        this(name, timeout, completion, rollbackOnBranchFailure, false);
+    }
+
     /** 30 seconds, synchronous, doomed by any branch that fails. */
     public static TransactionOptions of(String name) {
         return new TransactionOptions(name, DEFAULT_TIMEOUT, Completion.SYNC, true);
     }
 
     public TransactionOptions withTimeout(Duration value) {
-        return new TransactionOptions(name, value, completion, rollbackOnBranchFailure);
+        return new TransactionOptions(name, value, completion, rollbackOnBranchFailure, independentCalls);
     }
 
     public TransactionOptions withCompletion(Completion value) {
-        return new TransactionOptions(name, timeout, value, rollbackOnBranchFailure);
+        return new TransactionOptions(name, timeout, value, rollbackOnBranchFailure, independentCalls);
     }
 
     public TransactionOptions withRollbackOnBranchFailure(boolean value) {
-        return new TransactionOptions(name, timeout, completion, value);
+        return new TransactionOptions(name, timeout, completion, value, independentCalls);
+    }
+
+    public TransactionOptions withIndependentCalls(boolean value) {
+        return new TransactionOptions(name, timeout, completion, rollbackOnBranchFailure, value);
     }
 }

@@ -1,5 +1,10 @@
 package io.distlock.microservices;
 
+import io.distlock.txn.remote.RemoteHeaders;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.beans.factory.annotation.Autowired;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -73,6 +78,7 @@ abstract class AloneAndAsBranchContract {
         cluster.jdbc("stock")
                 .sql("CREATE TABLE item (sku VARCHAR(40) PRIMARY KEY, free INT CHECK (free >= 0))")
                 .update();
+        cluster.jdbc("order").sql("CREATE TABLE purchase (sku VARCHAR(40) PRIMARY KEY)").update();
         working = start("stock", StockService.class, mode, "spring.jpa.open-in-view=false", "distlock.strict=true");
         other = start("stock", StockService.class, mode, "spring.jpa.open-in-view=true", "distlock.strict=false");
         routed = start(
@@ -379,20 +385,141 @@ abstract class AloneAndAsBranchContract {
         assertThat(output.getAll().contains("hold all 10 connections")).isEqualTo(!detachesBranches());
     }
 
-    /** An instance warns once, so no other test may call this one twice in a transaction. */
     @Test
-    void laterCallIsWarnedThatItCannotSeeItsSibling(CapturedOutput output) throws Exception {
-        sendRequestsTo(other);
-        String sku = item();
+    void callsToOneHandlerAreAcceptedOnAnyInstance(CapturedOutput output) throws Exception {
+        List<String> skus = List.of(item(), item());
 
         Cluster.inTransaction(order, () -> {
-            call("locked", sku);
-            assertThat(output).doesNotContain("calls this service more than once");
+            call("read", skus.get(0));
+            sendRequestsTo(other);
+            call("items/" + skus.get(0), skus.get(0));
+            sendRequestsTo(working);
+            call("items/" + skus.get(1), skus.get(1));
+        });
+
+        cluster.awaitNothingPrepared();
+        assertThat(skus).extracting(AloneAndAsBranchContract::free).containsOnly(99);
+        assertThat(output).doesNotContain("independentCalls", "more than once");
+    }
+
+    @Test
+    void readOfAnotherHandlerAfterAWriteIsReported(CapturedOutput output) {
+        String sku = item();
+
+        assertReported(output, "POST /read in service 'stock'.* POST /items/\\{id} in service 'stock'", () -> {
+            sendRequestsTo(other);
+            call("items/" + sku, sku);
+            sendRequestsTo(working);
             call("read", sku);
         });
 
+        assertThat(effects(sku)).isEqualTo(rejectsDependentCalls() ? List.of() : List.of("read 100"));
+        assertThat(free(sku)).isEqualTo(rejectsDependentCalls() ? 100 : 99);
+    }
+
+    @Test
+    void callbackIntoOpenWritesIsReported(CapturedOutput output) {
+        String sku = item();
+
+        assertReported(output, "POST /pay in service 'order'.* transaction 'order' in service 'order'", () -> {
+            order.getBean(Orders.class).insert(sku);
+            call("call-back", sku);
+        });
+    }
+
+    @Test
+    void useOfADatabaseThatACallbackWroteToIsReported(CapturedOutput output) {
+        String sku = item();
+
+        assertReported(output, "transaction 'order' in service 'order'.* POST /pay in service 'order'", () -> {
+            call("call-back", sku);
+            order.getBean(Orders.class).insert(sku);
+        });
+    }
+
+    @Test
+    void eachPairOfHandlersWarnsOnceWithoutStrictMode(CapturedOutput output) throws Exception {
+        sendRequestsTo(other);
+
+        for (String writer : List.of("locked", "released-after-method", "locked")) {
+            String sku = item();
+            Cluster.inTransaction(order, () -> {
+                call(writer, sku);
+                call("read", sku);
+            });
+            assertThat(effects(sku)).containsExactly("read 100");
+        }
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("independentCalls")))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("WARN", "POST /read", "POST /locked"),
+                        second -> assertThat(second).contains("WARN", "POST /read", "POST /released-after-method"));
+    }
+
+    @Test
+    void independentCallsAreNeitherRejectedNorReported(CapturedOutput output) {
+        String sku = item();
+
+        order.getBean(Orders.class).independently(() -> {
+            order.getBean(Orders.class).insert(sku);
+            call("call-back", sku);
+            call("optimistic", sku);
+            call("read", sku);
+        });
+
+        cluster.awaitNothingPrepared();
+        assertThat(free(sku)).isEqualTo(99);
+        assertThat(output).doesNotContain("independentCalls", "more than once");
+    }
+
+    @Test
+    void callerThatDescribesNoWritesIsNotRejected(CapturedOutput output) throws Exception {
+        String sku = item();
+        RestClient older = client.mutate()
+                .requestInterceptor((request, body, execution) -> {
+                    request.getHeaders().remove(RemoteHeaders.WRITES);
+                    return execution.execute(request, body);
+                })
+                .build();
+
+        Cluster.inTransaction(order, () -> Stream.of("locked", "read")
+                .forEach(handler -> older.post().uri("/{handler}?sku={sku}", handler, sku).retrieve().toBodilessEntity()));
+
         assertThat(effects(sku)).containsExactly("read 100");
         assertThat(output).containsPattern("WARN.*calls this service more than once.*does not see the writes");
+    }
+
+    @Test
+    void noVoteNamesTheRequestAndItsCause(CapturedOutput output) {
+        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("invalid", "none")))
+                .hasMessageContaining("POST /invalid returned 200");
+
+        assertThat(output).containsPattern("WARN.*POST /invalid .*NoSuchElementException");
+    }
+
+    /** Both the initiator's exception and the log name the requests, or else the transaction commits after a warning. */
+    static void assertReported(CapturedOutput output, String requests, Runnable work) {
+        String message = requests + ".*Combine the calls, use TCC.*independentCalls = true";
+
+        Throwable failure = catchThrowable(() -> Cluster.inTransaction(order, () -> {
+            try {
+                work.run();
+            } catch (HttpServerErrorException caught) {
+                // The application cannot ignore a rejection.
+            }
+        }));
+
+        cluster.awaitNothingPrepared();
+        if (rejectsDependentCalls()) {
+            assertThat(failure).hasMessageFindingMatch(message);
+        } else {
+            assertThat(failure).isNull();
+            assertThat(output).containsPattern("WARN.*" + message);
+        }
+    }
+
+    static boolean rejectsDependentCalls() {
+        return order.getEnvironment().containsProperty("distlock.txn.services");
     }
 
     @ParameterizedTest
@@ -431,7 +558,7 @@ abstract class AloneAndAsBranchContract {
     }
 
     static void call(String handler, String sku) {
-        client.post().uri("/{handler}?sku={sku}", handler, sku).retrieve().toBodilessEntity();
+        client.post().uri("/" + handler + "?sku={sku}", sku).retrieve().toBodilessEntity();
     }
 
     static String item() {
@@ -457,11 +584,33 @@ abstract class AloneAndAsBranchContract {
 
         @Bean
         TargetAddresses phaseTwoInstance() {
-            return (service, base) -> service.equals("stock") && phaseTwo != null ? phaseTwo : Cluster.address(working);
+            return (service, base) -> service.equals("stock") && phaseTwo != null
+                    ? phaseTwo
+                    : Cluster.address(service.equals("order") ? order : working);
         }
     }
 
+    @RestController
     static class Orders {
+
+        @Autowired
+        JdbcClient jdbc;
+
+        @Transactional
+        public void insert(String sku) {
+            jdbc.sql("INSERT INTO purchase VALUES (?)").param(sku).update();
+        }
+
+        @DistributedTransaction(independentCalls = true, timeout = "5m")
+        public void independently(Runnable work) {
+            work.run();
+        }
+
+        @PostMapping("/pay")
+        @Transactional
+        public void pay(String sku) {
+            jdbc.sql("INSERT INTO purchase VALUES ('p-%s')".formatted(UUID.fromString(sku))).update();
+        }
 
         @DistributedTransaction
         public void place() throws IOException {

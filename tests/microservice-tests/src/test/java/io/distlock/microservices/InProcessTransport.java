@@ -36,15 +36,15 @@ final class InProcessTransport implements CommandSender {
     String record(ServiceBranches caller, String id) {
         used = true;
         RecordingService.Calls calls = bean(RecordingService.Calls.class);
-        Optional<OutgoingBranch> branch = caller.open("stock", false);
+        Optional<OutgoingBranch> branch = caller.open("stock", "record", false);
         if (branch.isEmpty()) {
             return remotely(() -> calls.record(id));
         }
         List<String> contexts = List.of(branch.get().context());
         ServiceBranches.Handled handled = remotely(() -> bean(ServiceBranches.class)
-                .handle(contexts, () -> calls.record(id).equals(id)));
+                .handle("record", contexts, branch.get().writes().stream().toList(), () -> calls.record(id).equals(id)));
         branch.get()
-                .responded(handled.failure().isEmpty(), handled.vote().stream().toList());
+                .responded(handled.failure().isEmpty(), "a result", handled.vote().stream().toList(), handled.writes().stream().toList());
         if (handled.failure().isPresent()) {
             throw new IllegalStateException("The call failed", handled.failure().get());
         }

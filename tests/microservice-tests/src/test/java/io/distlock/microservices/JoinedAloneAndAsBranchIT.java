@@ -1,5 +1,7 @@
 package io.distlock.microservices;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,6 +54,21 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
         assertThat(free(committed)).isEqualTo(free(alone)).isEqualTo(free);
         assertThat(effects(committed)).isEqualTo(effects(alone));
         assertThat(free(rolledBack)).isEqualTo(100);
+    }
+
+    @Test
+    void instanceUnderJtaRejectsACallThatDependsOnAJoinedOne(CapturedOutput output) {
+        String sku = item();
+        try (ConfigurableApplicationContext jta = cluster.start(
+                "stock", StockService.class, "spring.config.name=joined", "distlock.txn.xa.enabled=true")) {
+            assertReported(output, "POST /read in service 'stock'.* POST /locked in service 'stock'", () -> {
+                call("locked", sku);
+                sendRequestsTo(jta);
+                call("read", sku);
+            });
+        }
+
+        assertThat(effects(sku)).isEmpty();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.distlock.microservices;
 
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import java.util.Set;
 import com.google.protobuf.StringValue;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
@@ -38,6 +40,9 @@ class RecordingService {
     /** The completion status of each call whose id starts with "observed". */
     static final Map<String, Integer> STATUSES = new ConcurrentHashMap<>();
 
+    /** The ids of the calls whose request described the earlier writes of its transaction. */
+    static final Set<String> INFORMED = ConcurrentHashMap.newKeySet();
+
     @Bean
     BindableService grpcCalls(Calls calls) {
         return () -> ServerServiceDefinition.builder("test.Calls")
@@ -73,6 +78,9 @@ class RecordingService {
         @Transactional
         public String record(@PathVariable String id) {
             jdbc.sql("INSERT INTO calls VALUES (?)").param(id).update();
+            if (IncomingCall.current().filter(IncomingCall::knowsEarlierWrites).isPresent()) {
+                INFORMED.add(id);
+            }
             if (id.startsWith("failing")) {
                 throw new ResponseStatusException(HttpStatus.INTERNAL_SERVER_ERROR);
             }

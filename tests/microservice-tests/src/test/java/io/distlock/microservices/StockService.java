@@ -54,6 +54,7 @@ import org.springframework.web.server.ResponseStatusException;
 @EnableAutoConfiguration
 @MapperScan(basePackageClasses = StockService.class, annotationClass = Mapper.class)
 @Import({
+    RepeatedCallHandlers.class,
     SequenceHandlers.class,
     SequenceHandlers.Steps.class,
     StockService.Handlers.class,

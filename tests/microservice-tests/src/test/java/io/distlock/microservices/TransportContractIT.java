@@ -1,5 +1,7 @@
 package io.distlock.microservices;
 
+import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.engine.AdoptingTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -111,6 +113,21 @@ class TransportContractIT {
 
         @Parameter
         Client client;
+
+        @Test
+        void writesTravelInBothDirections() throws Exception {
+            Cluster.inTransaction(order, () -> {
+                call(id);
+
+                AdoptingTransaction transaction = (AdoptingTransaction) coordinator().current().orElseThrow();
+                assertThat(transaction.writes().forRequest().orElseThrow().writes())
+                        .extracting(DatabaseWrites.Write::handler)
+                        .singleElement()
+                        .isIn("POST /calls/{id}", "test.Calls/Record", "record");
+            });
+
+            assertThat(RecordingService.INFORMED).contains(id);
+        }
 
         @Override
         protected TransactionCoordinator coordinator() {

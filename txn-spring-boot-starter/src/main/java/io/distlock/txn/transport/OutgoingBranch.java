@@ -1,5 +1,6 @@
 package io.distlock.txn.transport;
 
+import java.util.Optional;
 import java.time.Duration;
 import java.util.List;
 
@@ -12,6 +13,11 @@ public interface OutgoingBranch {
     /** The value to send with the request. A retry may send it again: at most one delivery commits. */
     String context();
 
+    /** A second value to send with the request, by which the service detects a call that cannot see earlier writes. */
+    default Optional<String> writes() {
+        return Optional.empty();
+    }
+
     /** How long to wait for the response; never longer than the transaction has left. */
     Duration timeout();
 
@@ -22,6 +28,16 @@ public interface OutgoingBranch {
      * @param votes all vote values of the response; the branch fails unless there is exactly one, with a valid signature
      */
     void responded(boolean successful, List<String> votes);
+
+    /**
+     * Reports a response with details.
+     *
+     * @param status the status in the transport's terms, for messages
+     * @param writes all values of {@link ServiceBranches.Handled#writes} in the response
+     */
+    default void responded(boolean successful, String status, List<String> votes, List<String> writes) {
+        responded(successful, votes);
+    }
 
     /** Reports that there is no response. The branch rolls back, even if the service processed the request. */
     void failed(Throwable cause);

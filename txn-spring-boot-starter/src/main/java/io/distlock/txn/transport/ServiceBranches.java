@@ -23,6 +23,11 @@ public interface ServiceBranches {
      */
     Optional<OutgoingBranch> open(String service, boolean safe);
 
+    /** As {@link #open(String, boolean)}, with the name of the remote method for messages. */
+    default Optional<OutgoingBranch> open(String service, String method, boolean safe) {
+        return open(service, safe);
+    }
+
     /**
      * Runs the handler of an incoming call in its transaction, on this thread, and then prepares or rolls back its work. The transport
      * must hold the response back until this method returns. Never throws.
@@ -31,6 +36,16 @@ public interface ServiceBranches {
      * @param handler returns false if it produced an error response, which rolls back any work that it did
      */
     Handled handle(List<String> contexts, Callable<Boolean> handler);
+
+    /**
+     * As {@link #handle(List, Callable)}, and detects a call that cannot see earlier writes of its transaction.
+     *
+     * @param method the full name of the remote method, without arguments
+     * @param writes all values of {@link OutgoingBranch#writes} in the request
+     */
+    default Handled handle(String method, List<String> contexts, List<String> writes, Callable<Boolean> handler) {
+        return handle(contexts, handler);
+    }
 
     /**
      * Executes a command from another service's {@link CommandSender}. Blocks; idempotent. The command's signature authenticates it.
@@ -44,6 +59,13 @@ public interface ServiceBranches {
      *
      * @param vote to be sent with the response, also with an error; empty if the call was rejected and the handler did not run
      * @param failure why the call was rejected, or what the handler threw
+     * @param writes to be sent with the response, alongside the vote
      */
-    record Handled(Optional<String> vote, Optional<Throwable> failure) {}
+    record Handled(Optional<String> vote, Optional<Throwable> failure, Optional<String> writes) {
+
+        /** A result without writes. */
+        public Handled(Optional<String> vote, Optional<Throwable> failure) {
+            this(vote, failure, Optional.empty());
+        }
+    }
 }

@@ -28,6 +28,9 @@ public interface AdoptingTransaction extends Transaction {
     /** Whether the transaction has called another service, or was begun by one. */
     boolean spansServices();
 
+    /** The databases that this process and the services before and after it have written to. */
+    DatabaseWrites writes();
+
     /** Counts the branches that are open or prepared, apart from a local transaction. */
     int pendingBranches();
 

@@ -46,6 +46,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final CallerThread caller;
     private final long begunNanos;
     private final Instant since;
+    private final DatabaseWrites writes = new DatabaseWrites(this);
     private final AtomicInteger branches = new AtomicInteger();
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
     private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
@@ -108,6 +109,11 @@ final class EngineTransaction implements AdoptingTransaction {
     public BranchId enlistCall(String participant) {
         spansServices = true;
         return enlist(participant, protocol::enlistCall);
+    }
+
+    @Override
+    public DatabaseWrites writes() {
+        return writes;
     }
 
     @Override

@@ -37,6 +37,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
     private final long begunNanos;
+    private final DatabaseWrites writes = new DatabaseWrites(this);
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
     private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
@@ -145,6 +146,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         BranchId call = enlistBelow(branch, participant);
         unanswered.add(call);
         return call;
+    }
+
+    @Override
+    public DatabaseWrites writes() {
+        return writes;
     }
 
     @Override

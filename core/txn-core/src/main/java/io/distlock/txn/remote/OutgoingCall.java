@@ -1,5 +1,11 @@
 package io.distlock.txn.remote;
 
+import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.spi.Vote;
+import io.distlock.txn.engine.VotedBranch;
+import java.util.function.Supplier;
+import java.util.Optional;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.AdoptingTransaction;
 import java.util.List;
@@ -29,19 +35,54 @@ public final class OutgoingCall {
         return context.write(keys);
     }
 
+    /** Value of the header {@link RemoteHeaders#WRITES}; empty unless writes are checked. May block. */
+    public Optional<String> writesHeader(DatabaseWrites.Policy policy) {
+        transaction.writes().initiate(policy);
+        return transaction.writes().forRequest().map(summary -> WritesHeader.REQUEST.write(keys, context, summary));
+    }
+
     /**
-     * The service responded. Without a good answer in its response the branch has failed, as nobody knows its vote.
+     * The service responded. The branch fails unless the response has a valid vote.
      *
      * @param answers all values of the header {@link RemoteHeaders#ANSWER}
      */
     public void answered(List<String> answers) {
+        answered(answers, List.of(), () -> "it responded");
+    }
+
+    /**
+     * As {@link #answered(List)}, with details.
+     *
+     * @param writes all values of the header {@link RemoteHeaders#WRITES}
+     * @param exchange describes the request and its status for a failure, as in {@code POST /stock returned 409}
+     */
+    public void answered(List<String> answers, List<String> writes, Supplier<String> exchange) {
         CallAnswer.Read read = CallAnswer.read(keys, answers, context);
         if (read instanceof CallAnswer.Read.Accepted accepted) {
-            transaction.answered(branch, accepted.answer().votes());
+            List<VotedBranch> votes = accepted.answer().votes();
+            WritesHeader.RESPONSE.read(keys, context, writes).ifPresent(transaction.writes()::called);
+            if (votes.get(0).vote() == Vote.ROLLBACK) {
+                transaction.setRollbackOnly(new TransactionRolledBackException(
+                        "Service '%s' voted to roll back branch %s after %s. %s"
+                                .formatted(context.audience(), branch, exchange.get(), cause(writes))));
+            }
+            transaction.answered(branch, votes);
         } else if (read instanceof CallAnswer.Read.Refused refused) {
-            failed(new RemoteCallException("Service '%s' gave no vote for branch %s: %s"
-                    .formatted(context.audience(), branch, refused.refusal().message())));
+            failed(new RemoteCallException("Service '%s' gave no vote for branch %s after %s: %s"
+                    .formatted(context.audience(), branch, exchange.get(), refused.refusal().message())));
         }
+    }
+
+    /**
+     * Explains an error response, as far as the service has revealed its cause.
+     *
+     * @param writes all values of the header {@link RemoteHeaders#WRITES}
+     */
+    public String cause(List<String> writes) {
+        return WritesHeader.RESPONSE
+                .read(keys, context, writes)
+                .flatMap(DatabaseWrites.Summary::rejection)
+                .orElse("The log of that service has the cause.");
     }
 
     /** There was no response, or one without a vote. The branch rolls back in the background. */

@@ -1,5 +1,8 @@
 package io.distlock.txn.remote;
 
+import java.util.function.Supplier;
+import java.util.Optional;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.Vote;
@@ -47,6 +50,24 @@ public final class RemoteBranch {
     /** Whether nothing has been enlisted for the call, in this service or others. */
     public boolean isUntouched() {
         return transaction.isUntouched();
+    }
+
+    /**
+     * Starts checking the call against earlier writes of its transaction.
+     *
+     * @param writes all values of the header {@link RemoteHeaders#WRITES}
+     * @param handler see {@link DatabaseWrites#receive}
+     * @return whether the caller has described those writes
+     */
+    public boolean checkWrites(DatabaseWrites.Policy policy, List<String> writes, Supplier<String> handler) {
+        Optional<DatabaseWrites.Summary> request = WritesHeader.REQUEST.read(keys, context, writes);
+        transaction.writes().receive(policy, request, handler);
+        return request.isPresent();
+    }
+
+    /** Value of the header {@link RemoteHeaders#WRITES} for the response, after {@link #finish}. */
+    public Optional<String> writesHeader() {
+        return transaction.writes().forResponse().map(summary -> WritesHeader.RESPONSE.write(keys, context, summary));
     }
 
     /** The work failed: the vote will be no. */

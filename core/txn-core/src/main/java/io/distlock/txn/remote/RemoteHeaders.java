@@ -9,6 +9,9 @@ public final class RemoteHeaders {
     /** With the response to a call: the votes. */
     public static final String ANSWER = "Distlock-Branches";
 
+    /** Optional, with a call and its response: the databases that the transaction has written to. */
+    public static final String WRITES = "Distlock-Writes";
+
     /** With an order to a branch. */
     public static final String COMMAND = "Distlock-Command";
 

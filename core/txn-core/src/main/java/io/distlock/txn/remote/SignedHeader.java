@@ -20,6 +20,10 @@ enum SignedHeader {
             6144,
             "n=(?<n>[\\w-]{22});"
                     + "b=(?<b>[0-9.]{1,32}@[\\w.-]{1,48}=[PRN](?:[+][0-9.]{1,32}@[\\w.-]{1,48}=P){0,63})"),
+    WRITES(
+            RemoteHeaders.WRITES,
+            2560,
+            "n=(?<n>[\\w-]{22});m=(?<m>reject|warn|ignore);w=(?<w>[\\w.*%+@,-]*)(?:;r=(?<r>[\\w.*%+-]+))?"),
     COMMAND(RemoteHeaders.COMMAND, 256, "to=(?<to>[\\w.-]{1,48});at=(?<at>[0-9]{1,15});n=(?<n>[\\w-]{22})"),
     OUTCOME(RemoteHeaders.OUTCOME, 192, "n=(?<n>[\\w-]{22});o=(?<o>[a-z-]{1,16})"),
     LOG_ANSWER(

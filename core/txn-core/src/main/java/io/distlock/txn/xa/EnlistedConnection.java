@@ -17,11 +17,13 @@ final class EnlistedConnection {
     private final BranchConnection branch;
     private final Connection connection;
     private final XaTransaction owner;
+    private final EnlistedWrites writes;
 
-    EnlistedConnection(BranchConnection branch, XaTransaction owner) {
+    EnlistedConnection(BranchConnection branch, XaTransaction owner, XaParticipant participant) {
         this.branch = branch;
         this.connection = branch.connection();
         this.owner = owner;
+        this.writes = new EnlistedWrites(owner.transaction(), participant.sessions());
     }
 
     Connection connection() {
@@ -79,7 +81,7 @@ final class EnlistedConnection {
             }
             default -> {}
         }
-        Object result = Invocations.forward(connection, method, arguments);
+        Object result = writes.call(method, arguments, () -> Invocations.forward(connection, method, arguments));
         return result instanceof Statement statement && owner.lockWaits().mayApply()
                 ? LockWaitStatement.wrap(method.getReturnType(), statement, owner.lockWaits(), branch.lockWait())
                 : result;

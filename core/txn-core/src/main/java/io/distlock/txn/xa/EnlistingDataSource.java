@@ -99,7 +99,7 @@ public class EnlistingDataSource implements DataSource {
                 transaction.enlist(new NamedXaResource(participant(), link.xaResource()), enlisted);
             }
             done = true;
-            return new EnlistedConnection(enlisted, transaction);
+            return new EnlistedConnection(enlisted, transaction, participant());
         } catch (RollbackException e) {
             broken = false;
             throw refused(transaction, e);

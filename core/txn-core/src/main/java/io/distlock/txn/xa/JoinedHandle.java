@@ -132,6 +132,9 @@ final class JoinedHandle implements InvocationHandler {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
+        if (isJoining.getAsBoolean()) {
+            work.checkUse(pool);
+        }
         if (createdOn.equals(own) && !needsBranch(effect)) {
             beginOnOwn();
             return hasOwnTransaction && !isJoining.getAsBoolean() ? executeBesideBranch(statement) : statement.run();

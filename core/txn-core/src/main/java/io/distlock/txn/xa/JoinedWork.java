@@ -120,6 +120,13 @@ public final class JoinedWork {
         return context;
     }
 
+    /** Reports a statement that would miss the writes of another call. */
+    void checkUse(JoinedPool pool) {
+        if (transaction instanceof AdoptingTransaction adopting) {
+            adopting.writes().checkUse(pool.participant().sessions());
+        }
+    }
+
     Optional<JoinedBranch> branchOf(JoinedPool pool) {
         return Optional.ofNullable(branches.get(pool));
     }
@@ -129,6 +136,9 @@ public final class JoinedWork {
             throws SQLException {
         JoinedBranch branch = JoinedBranch.begin(this, pool, connection, isolation);
         branches.put(pool, branch);
+        if (transaction instanceof AdoptingTransaction adopting) {
+            adopting.writes().track(pool.participant().sessions(), branch::hasWork);
+        }
         return branch;
     }
 

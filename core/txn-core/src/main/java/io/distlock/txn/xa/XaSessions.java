@@ -1,5 +1,7 @@
 package io.distlock.txn.xa;
 
+import java.util.UUID;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.BranchId;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,10 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The few sessions of a participant in which it finishes branches and looks for them. Thread-safe. */
-final class XaSessions implements AutoCloseable {
+final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(XaSessions.class);
     private static final long LOOK_MILLIS = 100;
+
+    /** Behind a pooler, a session survives the restart that changes the location. */
+    private static final long LOCATION_AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
     private final XaSource source;
@@ -30,6 +35,8 @@ final class XaSessions implements AutoCloseable {
     private final Map<BranchId, Ending> endings = new ConcurrentHashMap<>();
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
     private volatile String scope = "";
+    private volatile @Nullable String location;
+    private volatile long locatedNanos;
     private volatile boolean replica;
     private volatile boolean closed;
 
@@ -61,7 +68,14 @@ final class XaSessions implements AutoCloseable {
     <T> T inSession(SessionCall<T> call) throws Exception {
         permits.acquire();
         try {
-            return call(call, new Ending());
+            return call(
+                    session -> {
+                        if (nanoTime.getAsLong() - locatedNanos > LOCATION_AGE_MAX_NANOS) {
+                            locate(session);
+                        }
+                        return call.in(session);
+                    },
+                    new Ending());
         } finally {
             permits.release();
         }
@@ -178,6 +192,35 @@ final class XaSessions implements AutoCloseable {
         }
     }
 
+    @Override
+    public String name() {
+        return name;
+    }
+
+    /** Connects only if no session has been opened yet, which recovery normally does at startup. */
+    @Override
+    public String location() {
+        if (location == null) {
+            try {
+                var unused = inSession(session -> session);
+            } catch (Exception e) {
+                if (e instanceof InterruptedException) {
+                    Thread.currentThread().interrupt();
+                }
+                log.warn("Cannot identify database '{}', so dependent calls to it may not be detected: {}", name, e.toString());
+            }
+        }
+        String known = location;
+        return known != null ? known : DatabaseLocation.digest(UUID.randomUUID().toString());
+    }
+
+    private void locate(XaSource.Session session) throws SQLException {
+        if (session instanceof XaSource.JdbcSession jdbc) {
+            location = DatabaseLocation.of(jdbc.connection());
+            locatedNanos = nanoTime.getAsLong();
+        }
+    }
+
     int open() {
         return idle.size() + options.sessionsMax() - permits.availablePermits();
     }
@@ -201,6 +244,7 @@ final class XaSessions implements AutoCloseable {
                 scope = BranchScope.of(jdbc.connection());
             }
             checkForReplica(session);
+            locate(session);
             return session;
         } catch (SQLException | RuntimeException e) {
             close(session);

@@ -22,7 +22,7 @@ record BranchClientInterceptor(String service, ServiceBranches branches) impleme
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         OutgoingBranch branch = GrpcProtocol.isCommand(method)
                 ? null
-                : branches.open(service, method.isSafe()).orElse(null);
+                : branches.open(service, method.getFullMethodName(), method.isSafe()).orElse(null);
         if (branch == null) {
             return next.newCall(method, options);
         }
@@ -53,22 +53,25 @@ record BranchClientInterceptor(String service, ServiceBranches branches) impleme
         public void start(Listener<R> listener, Metadata headers) {
             headers.discardAll(GrpcProtocol.CONTEXT);
             headers.put(GrpcProtocol.CONTEXT, branch.context());
+            headers.discardAll(GrpcProtocol.WRITES);
+            branch.writes().ifPresent(writes -> headers.put(GrpcProtocol.WRITES, writes));
             super.start(
                     new SimpleForwardingClientCallListener<>(listener) {
                         @Override
                         public void onClose(Status status, Metadata trailers) {
-                            report(status, GrpcProtocol.values(trailers, GrpcProtocol.VOTE));
+                            report(status, trailers);
                             super.onClose(status, trailers);
                         }
                     },
                     headers);
         }
 
-        private void report(Status status, List<String> votes) {
+        private void report(Status status, Metadata trailers) {
+            List<String> votes = GrpcProtocol.values(trailers, GrpcProtocol.VOTE);
             if (votes.isEmpty() && !status.isOk()) {
                 branch.failed(status.asException());
             } else {
-                branch.responded(status.isOk(), votes);
+                branch.responded(status.isOk(), status.getCode().name(), votes, GrpcProtocol.values(trailers, GrpcProtocol.WRITES));
             }
         }
     }

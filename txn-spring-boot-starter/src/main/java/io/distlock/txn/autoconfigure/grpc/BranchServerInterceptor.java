@@ -32,25 +32,28 @@ record BranchServerInterceptor(ServiceBranches branches, CommandService commands
             call.close(GrpcProtocol.streamingRejected(method), new Metadata());
             return new ServerCall.Listener<>() {};
         }
+        List<String> writes = GrpcProtocol.values(headers, GrpcProtocol.WRITES);
         HeldCall<Q, R> held = new HeldCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(held, headers)) {
             /** This is where gRPC invokes a unary handler. */
             @Override
             public void onHalfClose() {
                 if (held.hold()) {
-                    handle(held, contexts, super::onHalfClose);
+                    handle(held, contexts, writes, super::onHalfClose);
                 }
             }
         };
     }
 
-    private void handle(HeldCall<?, ?> call, List<String> contexts, Runnable handler) {
-        ServiceBranches.Handled handled = branches.handle(contexts, () -> {
+    private void handle(HeldCall<?, ?> call, List<String> contexts, List<String> writes, Runnable handler) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        ServiceBranches.Handled handled = branches.handle(method, contexts, writes, () -> {
             handler.run();
             return call.succeeded();
         });
         Metadata vote = new Metadata();
         handled.vote().ifPresent(value -> vote.put(GrpcProtocol.VOTE, value));
+        handled.writes().ifPresent(value -> vote.put(GrpcProtocol.WRITES, value));
         handled.failure()
                 .ifPresentOrElse(
                         failure -> fail(call, failure, handled.vote().isPresent(), vote), () -> call.release(vote));

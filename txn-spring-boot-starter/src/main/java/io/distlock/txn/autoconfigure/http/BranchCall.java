@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.txn.autoconfigure.OutsideText;
+import java.util.Optional;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
 import io.distlock.txn.remote.OutgoingCall;
@@ -24,19 +26,24 @@ public final class BranchCall implements OutgoingBranch {
     private final Transaction transaction;
     private final OutgoingCall call;
     private final String context;
+    private final Request request;
     private final CallGuard.Permit permit;
     private final Consumer<End> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
 
+    /** @param description names the request in messages */
+    record Request(String description, OutgoingCall call, Optional<String> writes) {}
+
     BranchCall(
             HttpTarget target,
             Transaction transaction,
-            OutgoingCall call,
+            Request request,
             CallGuard.Permit permit,
             Consumer<End> onEnd) {
         this.target = target;
         this.transaction = transaction;
-        this.call = call;
+        this.request = request;
+        this.call = request.call();
         this.context = call.header();
         this.permit = permit;
         this.onEnd = onEnd;
@@ -46,6 +53,12 @@ public final class BranchCall implements OutgoingBranch {
     @Override
     public String context() {
         return context;
+    }
+
+    /** To be sent as {@link io.distlock.txn.remote.RemoteHeaders#WRITES}. */
+    @Override
+    public Optional<String> writes() {
+        return request.writes();
     }
 
     /** The service that is called. */
@@ -64,20 +77,30 @@ public final class BranchCall implements OutgoingBranch {
 
     @Override
     public void responded(boolean successful, List<String> votes) {
-        responded(successful ? OK : SERVER_ERROR, votes);
+        responded(successful, successful ? "successfully" : "an error", votes, List.of());
+    }
+
+    @Override
+    public void responded(boolean successful, String status, List<String> votes, List<String> writes) {
+        responded(successful ? OK : SERVER_ERROR, status, votes, writes);
     }
 
     /**
      * There is a response.
      *
      * @param answers all values of {@link io.distlock.txn.remote.RemoteHeaders#ANSWER}
+     * @param writes all values of {@link io.distlock.txn.remote.RemoteHeaders#WRITES}
      */
-    public void responded(int status, List<String> answers) {
+    public void responded(int status, List<String> answers, List<String> writes) {
+        responded(status, Integer.toString(status), answers, writes);
+    }
+
+    private void responded(int status, String statusText, List<String> answers, List<String> writes) {
         if (!ended.compareAndSet(false, true)) {
             return;
         }
         if (status >= SERVER_ERROR && answers.isEmpty()) { // a service that votes is available, whatever it votes
-            permit.failed(new IOException("Service '%s' returned %d".formatted(target.name(), status)));
+            permit.failed(new IOException("Service '%s' returned %s".formatted(target.name(), statusText)));
         } else {
             permit.answered();
         }
@@ -89,14 +112,14 @@ public final class BranchCall implements OutgoingBranch {
         } else if (answers.isEmpty()) {
             fail(
                     answers,
-                    ("returned %d without a vote: it rejected the transaction (its log has the reason), or it does not have"
+                    ("returned %s without a vote: it rejected the transaction (its log has the reason), or it does not have"
                                     + " distlock.txn.services or distlock.txn.http.enabled=true")
-                            .formatted(status));
+                            .formatted(statusText));
         } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {
             // its vote would doom the transaction, whose owner has said that it may live without
-            fail(answers, "returned %d".formatted(status));
+            fail(answers, "returned %s (%s)".formatted(statusText, call.cause(writes)));
         } else {
-            call.answered(answers);
+            call.answered(answers, writes, () -> "%s returned %s".formatted(describeRequest(), statusText));
             onEnd.accept(End.ANSWERED);
         }
     }
@@ -107,16 +130,20 @@ public final class BranchCall implements OutgoingBranch {
         if (ended.compareAndSet(false, true)) {
             permit.failed(cause);
             RemoteCallException failure = new RemoteCallException(
-                    "Service '%s' did not respond for branch %s: %s".formatted(target.name(), call.branch(), cause));
+                    "Service '%s' did not respond for branch %s (%s): %s".formatted(target.name(), call.branch(), describeRequest(), cause));
             failure.initCause(cause);
             call.failed(failure);
             onEnd.accept(End.FAILED);
         }
     }
 
+    private String describeRequest() {
+        return OutsideText.of(request.description());
+    }
+
     private void fail(List<String> answers, String what) {
         RemoteCallException failure =
-                new RemoteCallException("Service '%s' %s; branch %s".formatted(target.name(), what, call.branch()));
+                new RemoteCallException("Service '%s' %s; branch %s (%s)".formatted(target.name(), what, call.branch(), describeRequest()));
         if (answers.isEmpty()) {
             call.failed(failure);
         } else {

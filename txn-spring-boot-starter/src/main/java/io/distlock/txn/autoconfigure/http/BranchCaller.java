@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.CallGuard.Permit;
@@ -30,6 +31,7 @@ public final class BranchCaller {
     private final Supplier<List<CallGuard>> guards;
     private final Supplier<List<CallListener>> listeners;
     private final PropagationPolicy policy;
+    private final DependentCalls dependentCalls;
     private final LongSupplier nanoTime;
     private final ThreadLocal<@Nullable Transaction> carried = new ThreadLocal<>();
 
@@ -41,6 +43,7 @@ public final class BranchCaller {
             Supplier<List<CallGuard>> guards,
             Supplier<List<CallListener>> listeners,
             PropagationPolicy policy,
+            DependentCalls dependentCalls,
             LongSupplier nanoTime) {
         this.targets = targets;
         this.instances = instances;
@@ -49,6 +52,7 @@ public final class BranchCaller {
         this.guards = guards;
         this.listeners = listeners;
         this.policy = policy;
+        this.dependentCalls = dependentCalls;
         this.nanoTime = nanoTime;
     }
 
@@ -119,16 +123,16 @@ public final class BranchCaller {
                         policy.missedInterceptor(transaction, route.target().name())));
     }
 
-    Optional<BranchCall> open(String service, boolean safe) {
+    Optional<BranchCall> open(String service, String method, boolean safe) {
         Optional<HttpTarget> target = targets.find(service);
         if (target.isEmpty()) {
             currentOrCarried().ifPresent(transaction -> reportEscape(service, transaction));
         }
-        return target.flatMap(found -> open(found, current(), Optional.of("an RPC client"), safe));
+        return target.flatMap(found -> open(found, method, current(), Optional.of("an RPC client"), safe));
     }
 
     private Optional<BranchCall> open(
-            HttpTarget target, Optional<Transaction> own, Optional<String> optInClient, boolean safe) {
+            HttpTarget target, String request, Optional<Transaction> own, Optional<String> optInClient, boolean safe) {
         Transaction fromBreaker = carried.get();
         Transaction transaction = own.orElse(fromBreaker);
         if (fromBreaker != null && transaction != fromBreaker) {
@@ -137,7 +141,7 @@ public final class BranchCaller {
         if (transaction != null) {
             Optional<String> client = own.isPresent() ? optInClient : Optional.of("a circuit breaker");
             if (client.isEmpty() || policy.coversAllClients()) {
-                return Optional.of(open(target, transaction));
+                return Optional.of(open(target, request, transaction));
             }
             policy.uncoveredClient(transaction, target.name(), client.get());
         }
@@ -154,7 +158,7 @@ public final class BranchCaller {
         if (route.isEmpty()) {
             own.or(this::currentOrCarried).ifPresent(transaction -> reportEscape(request, transaction));
         }
-        return route.flatMap(found -> open(found.target(), own, found.optInClient(), request.isSafe()));
+        return route.flatMap(found -> open(found.target(), request.description(), own, found.optInClient(), request.isSafe()));
     }
 
     /** Asks the registry only about a request that would otherwise be reported as escaping. */
@@ -196,7 +200,7 @@ public final class BranchCaller {
         }
     }
 
-    private BranchCall open(HttpTarget target, Transaction transaction) {
+    private BranchCall open(HttpTarget target, String request, Transaction transaction) {
         Permit permit = enter(target, transaction);
         OutgoingCall call;
         try {
@@ -210,7 +214,7 @@ public final class BranchCaller {
         return new BranchCall(
                 target,
                 transaction,
-                call,
+                new BranchCall.Request(request, call, call.writesHeader(dependentCalls)),
                 permit,
                 end -> ended(target, end, Duration.ofNanos(nanoTime.getAsLong() - begun)));
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
@@ -18,11 +19,21 @@ record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming)
 
     @Override
     public Optional<OutgoingBranch> open(String service, boolean safe) {
-        return caller.open(service, safe).map(OutgoingBranch.class::cast);
+        return open(service, "an RPC call", safe);
+    }
+
+    @Override
+    public Optional<OutgoingBranch> open(String service, String method, boolean safe) {
+        return caller.open(service, method, safe).map(OutgoingBranch.class::cast);
     }
 
     @Override
     public Handled handle(List<String> contexts, Callable<Boolean> handler) {
+        return handle("", contexts, List.of(), handler);
+    }
+
+    @Override
+    public Handled handle(String method, List<String> contexts, List<String> writes, Callable<Boolean> handler) {
         JoinResult result;
         try {
             result = Waits.join(incoming.join(contexts));
@@ -36,8 +47,9 @@ record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming)
         }
         IncomingBranches.Done done = incoming.perform(
                 ((JoinResult.Joined) result).branch(),
+                IncomingRequest.rpc(method, writes),
                 () -> handler.call() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_BAD_REQUEST);
-        return new Handled(Optional.of(done.answer()), done.failure());
+        return new Handled(Optional.of(done.answer()), done.failure(), done.writes());
     }
 
     @Override

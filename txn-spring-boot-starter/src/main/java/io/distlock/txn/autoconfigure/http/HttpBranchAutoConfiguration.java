@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
@@ -133,6 +134,11 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
+    DependentCalls httpBranchDependentCalls(HttpBranchSettings settings, Environment environment) {
+        return new DependentCalls(settings.options().service(), environment);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     ServiceBranches distlockServiceBranches(BranchCaller caller, IncomingBranches incoming) {
         return new ConfiguredServiceBranches(caller, incoming);
@@ -144,6 +150,7 @@ public final class HttpBranchAutoConfiguration {
             HttpBranchSettings settings,
             ObjectProvider<TransactionCoordinator> coordinator,
             PropagationPolicy policy,
+            DependentCalls dependentCalls,
             ObjectProvider<TargetInstances> instances,
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
@@ -157,6 +164,7 @@ public final class HttpBranchAutoConfiguration {
                 once(guards),
                 once(listeners),
                 policy,
+                dependentCalls,
                 System::nanoTime);
     }
 
@@ -169,6 +177,7 @@ public final class HttpBranchAutoConfiguration {
             ObjectProvider<XaBranches> xa,
             BranchWatcher watcher,
             ServiceLogs logs,
+            DependentCalls dependentCalls,
             Environment environment,
             ConfigurableListableBeanFactory beans,
             ObjectProvider<CallListener> listeners) {
@@ -185,7 +194,8 @@ public final class HttpBranchAutoConfiguration {
                         SingletonSupplier.of(() -> Optional.ofNullable(xa.getIfAvailable()))::obtain,
                         watcher,
                         ServiceList.atomicity(environment),
-                        new CallWarnings(ServiceList.atomicity(environment), hasRouter::obtain)),
+                        new CallWarnings(ServiceList.atomicity(environment), hasRouter::obtain),
+                        dependentCalls),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));
     }

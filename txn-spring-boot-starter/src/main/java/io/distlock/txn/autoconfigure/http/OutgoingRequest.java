@@ -23,6 +23,11 @@ public record OutgoingRequest(String method, URI uri, Optional<String> optInClie
         return SAFE_METHODS.contains(method);
     }
 
+    /** Method and path, without the query, which can contain credentials. */
+    String description() {
+        return method + " " + uri.getRawPath();
+    }
+
     /** Scheme, host and port, without the parts of the URI that can contain credentials. */
     String origin() {
         String authority = String.valueOf(uri.getRawAuthority());

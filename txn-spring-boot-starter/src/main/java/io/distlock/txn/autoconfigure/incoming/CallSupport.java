@@ -11,4 +11,5 @@ public record CallSupport(
         Supplier<Optional<XaBranches>> xa,
         BranchWatcher watcher,
         StrictMode strict,
-        CallWarnings warnings) {}
+        CallWarnings warnings,
+        DependentCalls dependentCalls) {}

@@ -84,9 +84,10 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
      * Work that is done.
      *
      * @param answer to be sent as {@link io.distlock.txn.remote.RemoteHeaders#ANSWER}
+     * @param writes to be sent as {@link io.distlock.txn.remote.RemoteHeaders#WRITES}
      * @param failure that the work ended with
      */
-    public record Done(String answer, Optional<Throwable> failure) {}
+    public record Done(String answer, Optional<String> writes, Optional<Throwable> failure) {}
 
     /** Takes a call in. Never exceptional; asks the log. */
     public CompletionStage<JoinResult> join(List<String> contexts) {
@@ -118,8 +119,8 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
      * Works for a call on this thread, and prepares or rolls back what was done. A response of an error rolls back, and so does one of a
      * refusal or a redirect if anything has been done before.
      */
-    public Done perform(RemoteBranch branch, Work work) {
-        return new IncomingTransaction(serving().engine(), branch, support).run(work);
+    public Done perform(RemoteBranch branch, IncomingRequest request, Work work) {
+        return new IncomingTransaction(serving().engine(), branch, request, support).run(work);
     }
 
     /** An exception handler made the response. The vote is no, unless the call did nothing and the status shows the failure. */

@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.txn.Printable;
+import org.slf4j.event.Level;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.txn.BranchId;
@@ -46,17 +49,22 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     private final RunningEngine engine;
     private final RemoteBranch branch;
+    private final IncomingRequest request;
+    private final boolean knowsEarlierWrites;
     private final SubordinateTransaction delegate;
     private final CallSupport support;
     private final CallCompletion callbacks;
     private final OutermostMethod methods;
 
     private volatile @Nullable String answer;
+    private int responseStatus = SERVER_ERROR; // confined to the thread of the call
 
     /** To be created on the thread of the call. */
-    IncomingTransaction(RunningEngine engine, RemoteBranch branch, CallSupport support) {
+    IncomingTransaction(RunningEngine engine, RemoteBranch branch, IncomingRequest request, CallSupport support) {
         this.engine = engine;
         this.branch = branch;
+        this.request = request;
+        this.knowsEarlierWrites = branch.checkWrites(support.dependentCalls(), request.writes(), request.handler());
         this.delegate = branch.subordinate();
         this.support = support;
         this.callbacks = new CallCompletion(delegate, engine.calls(), support.xa().get(), support.strict());
@@ -70,7 +78,15 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
-        return new IncomingBranches.Done(vote, failure);
+        rollbackCause().ifPresent(this::logRollback);
+        return new IncomingBranches.Done(vote, branch.writesHeader(), failure);
+    }
+
+    /** An error response is often an ordinary business result. A successful one hides the rollback. */
+    private void logRollback(Throwable cause) {
+        log.atLevel(responseStatus < REDIRECTION ? Level.WARN : Level.INFO)
+                .log(() -> "%s votes to roll back branch %s: %s"
+                        .formatted(OutsideText.of(request.description()), branch(), Printable.of(cause)));
     }
 
     /**
@@ -90,6 +106,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
             TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
             support.watcher().requireCapacity();
             int status = work.run();
+            responseStatus = status;
             if (status >= REDIRECTION && failureDooms(branch, status)) {
                 branch.failed(new RemoteCallException("The response has status " + status));
             }
@@ -139,6 +156,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     }
 
     @Override
+    public boolean knowsEarlierWrites() {
+        return knowsEarlierWrites;
+    }
+
+    @Override
     public Future<?> limit(Duration timeout, String method) {
         return support.watcher().schedule(
                 () -> delegate.timeOut(new TransactionTimedOutException(
@@ -154,6 +176,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     /** Prepares and votes. The outcome is in doubt then, unless the vote is no. */
     @Override
     public Outcome commit() {
+        delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
             // Joined connections have only now returned the callbacks of the local transactions.
             JoinedConnections.current().ifPresent(joined -> support.warnings().checkCallbacks());
@@ -203,6 +226,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public void discarded(BranchId call, Throwable cause) {
         delegate.discarded(call, cause);
+    }
+
+    @Override
+    public DatabaseWrites writes() {
+        return delegate.writes();
     }
 
     @Override

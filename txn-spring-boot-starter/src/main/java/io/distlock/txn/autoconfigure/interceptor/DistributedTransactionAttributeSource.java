@@ -126,7 +126,8 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                     name(annotation, method, targetClass),
                     timeout(annotation, method).orElseGet(defaultTimeout),
                     annotation.completion(),
-                    annotation.rollbackOnBranchFailure());
+                    annotation.rollbackOnBranchFailure(),
+                    annotation.independentCalls());
             return new DistributedTransactionAttribute(
                     behavior(annotation.propagation()),
                     options,

@@ -23,6 +23,9 @@ public interface IncomingCall extends Transaction {
     /** Whether it is certain that no earlier call of the transaction has reached this service. */
     boolean isFirst();
 
+    /** Whether the caller has described the earlier writes of the transaction. Older versions and some transports do not. */
+    boolean knowsEarlierWrites();
+
     /** Unless the result is cancelled first, dooms the call after the timeout and aborts its running statements. */
     Future<?> limit(Duration timeout, String method);
 

@@ -38,7 +38,7 @@ public final class SiblingGuard implements JoinedResource {
     /**
      * Checks before the first connection of an incoming call. Returns true once if there are siblings, so that the caller limits lock waits.
      *
-     * @param warned whether the resource has logged its warning
+     * @param warned whether the resource has logged its warning about callers that do not describe their writes
      */
     public static boolean findsSiblings(
             ThreadTransaction current, XaParticipant resource, IntSupplier poolSize, AtomicBoolean warned)
@@ -48,7 +48,7 @@ public final class SiblingGuard implements JoinedResource {
         }
         SiblingGuard guard = (SiblingGuard) current.joined(resource, () -> new SiblingGuard(call, resource));
         boolean found = guard.siblings == null && guard.findsSiblings(poolSize.getAsInt());
-        if (found && warned.compareAndSet(false, true)) {
+        if (found && !call.knowsEarlierWrites() && warned.compareAndSet(false, true)) {
             log.warn(
                     "Transaction {} calls this service more than once. Each call is a separate XA branch in '{}': it does not see the writes of"
                             + " the others and cannot change the same rows. Combine calls that depend on each other",

@@ -207,7 +207,7 @@ class HttpBranchAutoConfigurationTests {
         BranchCall call = context.getBean(BranchCaller.class)
                 .open(new OutgoingRequest("POST", URI.create(address), Optional.empty()), Optional.of(transaction))
                 .orElseThrow();
-        call.responded(404, List.of());
+        call.responded(404, List.of(), List.of());
         return call.context();
     }
 

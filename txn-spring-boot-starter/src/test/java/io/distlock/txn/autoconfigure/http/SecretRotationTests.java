@@ -138,7 +138,7 @@ class SecretRotationTests {
                 ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
                                 () -> branches.handle(List.of(call.context()), () -> true))
                         .get();
-                call.responded(200, handled.vote().stream().toList());
+                call.responded(200, handled.vote().stream().toList(), List.of());
 
                 assertThat(handled.failure()).isEmpty();
                 assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);

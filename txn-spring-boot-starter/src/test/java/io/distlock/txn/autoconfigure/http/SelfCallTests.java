@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.txn.Outcome;
@@ -72,7 +73,7 @@ class SelfCallTests {
                         JoinResult result = incoming.join(List.of(call.context()))
                                 .toCompletableFuture()
                                 .join();
-                        return incoming.perform(((JoinResult.Joined) result).branch(), () -> {
+                        return incoming.perform(((JoinResult.Joined) result).branch(), IncomingRequest.rpc("", List.of()), () -> {
                             context.getBean(TransactionOperations.class)
                                     .executeWithoutResult(
                                             status -> jdbc.update("INSERT INTO entry (name) VALUES ('wrong thread')"));
@@ -80,7 +81,7 @@ class SelfCallTests {
                         });
                     })
                     .get();
-            call.responded(500, List.of(done.answer()));
+            call.responded(500, List.of(done.answer()), List.of());
 
             assertThat(done.failure())
                     .containsInstanceOf(IllegalTransactionStateException.class)

@@ -109,9 +109,10 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
             throws IOException {
         try (Sending sending = clients.get().sending(call)) {
             request.getHeaders().set(RemoteHeaders.CONTEXT, call.context());
+            call.writes().ifPresent(writes -> request.getHeaders().set(RemoteHeaders.WRITES, writes));
             ClientHttpResponse response = execution.execute(request, body);
             List<String> answers = response.getHeaders().getOrEmpty(RemoteHeaders.ANSWER);
-            call.responded(response.getStatusCode().value(), answers);
+            call.responded(response.getStatusCode().value(), answers, response.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
             return response;
         } catch (IOException | RuntimeException | Error e) {
             call.failed(e);

@@ -79,9 +79,10 @@ final class FeignBranches {
         sending.add(call.context());
         try {
             Response response = delegate.execute(
-                    withContext(request, Optional.of(call.context())), bounded(options, call.timeout()));
+                    withContext(request, Optional.of(call)), bounded(options, call.timeout()));
             call.responded(
-                    response.status(), List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())));
+                    response.status(), List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())),
+                    List.copyOf(response.headers().getOrDefault(RemoteHeaders.WRITES, List.of())));
             return response;
         } catch (IOException | RuntimeException | Error e) {
             call.failed(e);
@@ -92,13 +93,14 @@ final class FeignBranches {
     }
 
     /** Also removes a context that an interceptor copied from the incoming request. */
-    private static Request withContext(Request request, Optional<String> context) {
+    private static Request withContext(Request request, Optional<BranchCall> call) {
         Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(request.headers());
-        if (headers.remove(RemoteHeaders.CONTEXT) == null && context.isEmpty()) {
+        if (headers.remove(RemoteHeaders.CONTEXT) == null && call.isEmpty()) {
             return request;
         }
-        context.ifPresent(value -> headers.put(RemoteHeaders.CONTEXT, List.of(value)));
+        call.ifPresent(branch -> headers.put(RemoteHeaders.CONTEXT, List.of(branch.context())));
+        call.flatMap(BranchCall::writes).ifPresent(writes -> headers.put(RemoteHeaders.WRITES, List.of(writes)));
         return Request.create(
                 request.httpMethod(),
                 request.url(),

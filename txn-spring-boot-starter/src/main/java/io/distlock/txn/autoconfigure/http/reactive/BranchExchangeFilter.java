@@ -88,12 +88,15 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
 
     private static Mono<ClientResponse> send(BranchCall call, ClientRequest request, ExchangeFunction next) {
         ClientRequest withContext = ClientRequest.from(request)
-                .headers(headers -> headers.set(RemoteHeaders.CONTEXT, call.context()))
+                .headers(headers -> {
+                    headers.set(RemoteHeaders.CONTEXT, call.context());
+                    call.writes().ifPresent(writes -> headers.set(RemoteHeaders.WRITES, writes));
+                })
                 .build();
         return next.exchange(withContext)
                 .timeout(call.timeout())
                 .doOnNext(response -> call.responded(
-                        response.statusCode().value(), response.headers().header(RemoteHeaders.ANSWER)))
+                        response.statusCode().value(), response.headers().header(RemoteHeaders.ANSWER), response.headers().header(RemoteHeaders.WRITES)))
                 .doOnError(call::failed)
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
                 .contextWrite(context -> context.put(BranchCall.class, call));

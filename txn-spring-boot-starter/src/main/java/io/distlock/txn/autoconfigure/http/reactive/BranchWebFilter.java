@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import org.springframework.web.reactive.HandlerMapping;
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.txn.Transaction;
@@ -151,7 +153,13 @@ final class BranchWebFilter implements WebFilter, Ordered {
     }
 
     private Done perform(RemoteBranch branch, BufferedExchange exchange, WebFilterChain chain, ContextView context) {
-        return branches.perform(branch, () -> {
+        ServerHttpRequest request = exchange.getRequest();
+        IncomingRequest incoming = IncomingRequest.http(
+                request.getMethod().name(),
+                request.getPath().value(),
+                () -> exchange.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE),
+                request.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
+        return branches.perform(branch, incoming, () -> {
             BranchThread thread = BranchThread.of(exchange);
             CompletableFuture<?> handled = chain.filter(exchange)
                     .contextWrite(own -> own.putAll(context).put(Transaction.class, branch.transaction()))
@@ -177,6 +185,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
     private static Mono<Void> respond(Done done, BufferedServerResponse response) {
         if (!response.getDelegate().isCommitted()) {
             response.getHeaders().set(RemoteHeaders.ANSWER, done.answer());
+            done.writes().ifPresent(writes -> response.getHeaders().set(RemoteHeaders.WRITES, writes));
         }
         if (done.failure().isPresent()) {
             response.discard();

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
@@ -35,6 +36,8 @@ final class BranchFilter implements Filter {
 
     /** Where Spring MVC leaves the exception of which an exception handler has made a response. */
     private static final String HANDLED_EXCEPTION = "org.springframework.web.servlet.DispatcherServlet.EXCEPTION";
+
+    private static final String MAPPING_PATTERN = "org.springframework.web.servlet.HandlerMapping.bestMatchingPattern";
 
     private final IncomingBranches branches;
     private final int responseBytesMax;
@@ -102,7 +105,12 @@ final class BranchFilter implements Filter {
     private void work(RemoteBranch branch, HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         BufferedResponse buffered = new BufferedResponse(response, responseBytesMax);
-        Done done = branches.perform(branch, () -> {
+        IncomingRequest incoming = IncomingRequest.http(
+                request.getMethod(),
+                request.getRequestURI(),
+                () -> request.getAttribute(MAPPING_PATTERN),
+                values(request, RemoteHeaders.WRITES));
+        Done done = branches.perform(branch, incoming, () -> {
             chain.doFilter(new BlockingRequest(request), buffered);
             if (request.getAttribute(HANDLED_EXCEPTION) instanceof Exception handled) {
                 IncomingBranches.exceptionHandled(branch, buffered.getStatus(), handled);
@@ -111,6 +119,7 @@ final class BranchFilter implements Filter {
             return buffered.isTooLong() ? HttpServletResponse.SC_INTERNAL_SERVER_ERROR : buffered.getStatus();
         });
         response.setHeader(RemoteHeaders.ANSWER, done.answer());
+        done.writes().ifPresent(writes -> response.setHeader(RemoteHeaders.WRITES, writes));
         if (done.failure().isPresent()) {
             rethrow(done.failure().get());
         }

@@ -1,0 +1,209 @@
+package io.distlock.txn.engine;
+
+import io.distlock.txn.Transaction;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which handlers of a transaction have written to which databases, as far as one initiator or incoming call knows. Each call is a
+ * branch of its own and cannot see the writes of the others. A correct handler tolerates that for calls to itself, as it does for concurrent
+ * requests. Any other use of a database with such writes is a conflict. The writes travel with requests and responses, so a check sends no
+ * statement. Thread-safe.
+ */
+public final class DatabaseWrites {
+
+    private static final String REMEDY =
+            "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if"
+                    + " they do not depend on each other.";
+
+    /** How the initiator wants conflicts to be treated. */
+    public enum Mode {
+        REJECT,
+        WARN,
+        IGNORE
+    }
+
+    /** How this service treats conflicts. */
+    public interface Policy {
+
+        String service();
+
+        /** Whether transactions that begin here ask for rejection. */
+        boolean rejects();
+
+        /** Warns, or throws if both the initiator and this service reject conflicts. */
+        void report(String problem, String remedy, boolean initiatorRejects);
+    }
+
+    /** A database of this process. */
+    public interface Database {
+
+        /** Its name in messages. */
+        String name();
+
+        /** The same in every process that is connected to it. May block. */
+        String location();
+    }
+
+    /**
+     * An uncommitted write.
+     *
+     * @param database a {@link Database#location}
+     * @param handler empty if the server does not reveal it
+     * @param byCaller whether the writer is waiting for the call that receives this write
+     */
+    public record Write(String database, String service, String handler, boolean byCaller) {}
+
+    /**
+     * What a request or response carries.
+     *
+     * @param rejection why the called service, or one that it called, rejected a conflict
+     */
+    public record Summary(Mode mode, List<Write> writes, Optional<String> rejection) {
+
+        public Summary {
+            writes = List.copyOf(writes);
+        }
+    }
+
+    private record Role(Policy policy, Mode mode, Supplier<String> handler, List<Write> received) {}
+
+    private final Transaction transaction;
+    private final Map<Database, BooleanSupplier> own = new ConcurrentHashMap<>();
+    private final Set<Write> ofCallees = new CopyOnWriteArraySet<>();
+    private volatile @Nullable Role role;
+    private volatile @Nullable String rejection;
+    private volatile @Nullable List<Write> finalWrites;
+
+    DatabaseWrites(Transaction transaction) {
+        this.transaction = transaction;
+    }
+
+    /** Starts checking, before an outgoing call. Does nothing for an incoming call, or the second time. */
+    public void initiate(Policy policy) {
+        if (role == null) {
+            Mode mode = policy.rejects() ? Mode.REJECT : Mode.WARN;
+            String name = "transaction '%s'".formatted(transaction.options().name());
+            role = new Role(policy, transaction.options().independentCalls() ? Mode.IGNORE : mode, () -> name, List.of());
+        }
+    }
+
+    /**
+     * Starts checking an incoming call. Without a summary it only warns, because the initiator may have declared independent calls.
+     *
+     * @param handler supplies an empty name until the request is routed
+     */
+    public void receive(Policy policy, Optional<Summary> request, Supplier<String> handler) {
+        role = new Role(
+                policy,
+                request.map(Summary::mode).orElse(Mode.WARN),
+                handler,
+                request.map(Summary::writes).orElse(List.of()));
+    }
+
+    /** Registers a branch of this process. Any thread may ask whether it has written. */
+    public void track(Database database, BooleanSupplier hasWritten) {
+        own.put(database, hasWritten);
+    }
+
+    /** Reports a conflict before a statement. A rejection dooms the transaction, so that catching it does not help. */
+    public void checkUse(Database database) {
+        Role current = role;
+        if (current == null
+                || current.mode() == Mode.IGNORE
+                || finalWrites != null
+                || (current.received().isEmpty() && ofCallees.isEmpty())) {
+            return;
+        }
+        String location = database.location();
+        String service = current.policy().service();
+        String handler = current.handler().get();
+        Stream.concat(current.received().stream().filter(write -> conflicts(write, service, handler)), ofCallees.stream())
+                .filter(write -> write.database().equals(location))
+                .forEach(write -> report(
+                        current,
+                        "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction."
+                                .formatted(
+                                        describe(service, handler),
+                                        database.name(),
+                                        describe(write.service(), write.handler()))));
+    }
+
+    /** Describes the writes so far to a service that is about to be called; empty if nothing is checked. */
+    public Optional<Summary> forRequest() {
+        return Optional.ofNullable(role).map(current -> {
+            Stream<Write> all = Stream.of(ownWrites(current, true), current.received(), ofCallees)
+                    .flatMap(writes -> writes.stream())
+                    .distinct();
+            return new Summary(current.mode(), current.mode() == Mode.IGNORE ? List.of() : all.toList(), Optional.empty());
+        });
+    }
+
+    /** Records the response of a call whose vote counts. */
+    public void called(Summary response) {
+        ofCallees.addAll(response.writes());
+        response.rejection().ifPresent(reason -> rejection = reason);
+    }
+
+    /** Ends the application's work for an incoming call. Later statements, such as that of an outcome marker, do not count. */
+    public void workEnded() {
+        Role current = role;
+        if (current != null && finalWrites == null) {
+            finalWrites = Stream.concat(ownWrites(current, false).stream(), ofCallees.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /** Describes an incoming call to its caller, after its vote; empty if there is nothing to report. */
+    public Optional<Summary> forResponse() {
+        Role current = role;
+        List<Write> written = finalWrites;
+        List<Write> writes = written == null || transaction.rollbackCause().isPresent() ? List.of() : written;
+        return current == null || (writes.isEmpty() && rejection == null)
+                ? Optional.empty()
+                : Optional.of(new Summary(current.mode(), writes, Optional.ofNullable(rejection)));
+    }
+
+    private List<Write> ownWrites(Role current, boolean byCaller) {
+        if (current.mode() == Mode.IGNORE) {
+            return List.of();
+        }
+        return own.entrySet().stream()
+                .filter(branch -> branch.getValue().getAsBoolean())
+                .map(branch -> new Write(
+                        branch.getKey().location(),
+                        current.policy().service(),
+                        current.handler().get(),
+                        byCaller))
+                .toList();
+    }
+
+    private void report(Role current, String problem) {
+        try {
+            current.policy().report(problem, REMEDY, current.mode() == Mode.REJECT);
+        } catch (RuntimeException e) {
+            rejection = e.getMessage();
+            transaction.setRollbackOnly(e);
+            throw e;
+        }
+    }
+
+    private static boolean conflicts(Write write, String service, String handler) {
+        return write.byCaller()
+                || !write.service().equals(service)
+                || (!handler.isEmpty() && !write.handler().isEmpty() && !write.handler().equals(handler));
+    }
+
+    private static String describe(String service, String handler) {
+        return "%s in service '%s'".formatted(handler.isEmpty() ? "a request" : handler, service);
+    }
+}

@@ -1,0 +1,67 @@
+package io.distlock.txn.xa;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Identifies a database on a running server, whichever address or role reaches it. Unlike {@link BranchScope}, it distinguishes copies and
+ * databases of the same name on different servers, and it may change with a restart. Stateless.
+ */
+final class DatabaseLocation {
+
+    private static final Logger log = LoggerFactory.getLogger(DatabaseLocation.class);
+
+    private DatabaseLocation() {}
+
+    /** Returns a digest, which reveals no address to other services. */
+    static String of(Connection connection) throws SQLException {
+        return digest(describe(connection));
+    }
+
+    static String digest(String description) {
+        UUID digest = UUID.nameUUIDFromBytes(description.getBytes(StandardCharsets.UTF_8));
+        return Long.toHexString(digest.getLeastSignificantBits());
+    }
+
+    private static String describe(Connection connection) throws SQLException {
+        DatabaseMetaData database = connection.getMetaData();
+        String product = String.valueOf(database.getDatabaseProductName());
+        try {
+            if (product.equals("PostgreSQL")) {
+                return connection.getCatalog()
+                        + values(connection, "SELECT extract(epoch FROM pg_postmaster_start_time())::text", 1);
+            }
+            if (product.equals("MySQL") || product.equals("MariaDB")) {
+                return connection.getCatalog()
+                        + values(
+                                connection,
+                                "SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'server_uid', 'server_uuid')",
+                                2);
+            }
+        } catch (SQLException e) {
+            log.debug("The server does not identify itself, so its URL identifies the database", e);
+        }
+        String url = String.valueOf(database.getURL());
+        return url + database.getUserName() + (url.contains(":mem:") ? ProcessHandle.current().pid() : 0);
+    }
+
+    private static List<String> values(Connection connection, String query, int column) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            while (rows.next()) {
+                values.add(String.valueOf(rows.getString(column)));
+            }
+        }
+        return values;
+    }
+}
