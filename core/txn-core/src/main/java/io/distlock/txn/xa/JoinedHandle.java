@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class JoinedHandle implements InvocationHandler {
 
     private static final String READ_ONLY_TRANSACTION = "25006";
+
+    /** That driver rejects the write itself, and Spring translates its state to another exception. */
+    private static final String READ_ONLY_IN_MYSQL_DRIVER = "S1009";
 
     private final JoinedWork work;
     private final JoinedPool pool;
@@ -99,6 +101,9 @@ final class JoinedHandle implements InvocationHandler {
             case "createStatement", "prepareStatement", "prepareCall" -> {
                 return createStatement(proxy, method, arguments);
             }
+            case "getMetaData" -> {
+                return JoinedChild.wrap(DatabaseMetaData.class, forward(method, arguments), proxy);
+            }
             case "setSavepoint", "releaseSavepoint" -> {
                 return savepoint(method, arguments);
             }
@@ -126,26 +131,26 @@ final class JoinedHandle implements InvocationHandler {
         return null;
     }
 
-    /** Executes a statement that was created on the given connection. */
+    /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(BorrowedConnection createdOn, SqlEffect effect, Invocations.Call statement) throws Throwable {
+    Object execute(JoinedStatement statement, SqlEffect effect, Invocations.Call execution) throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
         if (isJoining.getAsBoolean()) {
             work.checkUse(pool);
         }
-        if (createdOn.equals(own) && !needsBranch(effect)) {
+        if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
             beginOnOwn();
-            return hasOwnTransaction && !isJoining.getAsBoolean() ? executeBesideBranch(statement) : statement.run();
+            return hasOwnTransaction && !isJoining.getAsBoolean() ? executeBesideBranch(execution) : execution.run();
         }
         JoinedBranch branch = beginOnBranch(effect);
-        if (!branch.borrowed().equals(createdOn)) {
+        if (!statement.moveTo(branch.borrowed())) {
             throw new SQLException(
                     "This statement was created before %s first wrote to its database. Create it again".formatted(work),
                     "25000");
         }
-        return branch.execute(local, effect, statement);
+        return branch.execute(local, effect, execution);
     }
 
     /** An independent transaction would wait in vain for a row that the branch has locked. */
@@ -174,9 +179,7 @@ final class JoinedHandle implements InvocationHandler {
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
         BorrowedConnection target = isPrepared ? begin(effect) : current();
-        Statement statement =
-                (Statement) Objects.requireNonNull(Invocations.forward(target.connection(), method, arguments));
-        return JoinedStatement.wrap(method.getReturnType(), statement, effect, proxy, (next, call) -> execute(target, next, call));
+        return JoinedStatement.create(this, proxy, target, method, arguments);
     }
 
     /** Selects the connection for an operation, and begins the local transaction there. */
@@ -212,7 +215,9 @@ final class JoinedHandle implements InvocationHandler {
 
     private JoinedBranch beginOnBranch(SqlEffect effect) throws Throwable {
         if (effect == SqlEffect.WRITE && readOnly != null && !autoCommit && enforcesReadOnly()) {
-            throw new SQLException("Cannot write in a read-only transaction", READ_ONLY_TRANSACTION);
+            throw new SQLException(
+                    "Cannot write in a read-only transaction",
+                    hasMySqlDriver() ? READ_ONLY_IN_MYSQL_DRIVER : READ_ONLY_TRANSACTION);
         }
         JoinedBranch branch = work.branchOf(pool).orElse(null);
         if (branch == null) {
@@ -364,9 +369,12 @@ final class JoinedHandle implements InvocationHandler {
 
     /** MariaDB's driver and H2 treat the read-only mode as a hint. */
     private boolean enforcesReadOnly() throws SQLException {
-        DatabaseMetaData database = current().connection().getMetaData();
-        return database.getDriverName().startsWith("MySQL")
-                || database.getDatabaseProductName().equals("PostgreSQL");
+        return hasMySqlDriver()
+                || current().connection().getMetaData().getDatabaseProductName().equals("PostgreSQL");
+    }
+
+    private boolean hasMySqlDriver() throws SQLException {
+        return current().connection().getMetaData().getDriverName().startsWith("MySQL");
     }
 
     private static boolean isInstance(@Nullable Object type, Object proxy) {

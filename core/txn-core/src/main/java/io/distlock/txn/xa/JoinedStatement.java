@@ -1,43 +1,63 @@
 package io.distlock.txn.xa;
 
+import java.io.InputStream;
+import java.io.Reader;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each execution of a statement, with its effect, to the handle that created it. As thread-safe as the statement. */
+/** Passes each execution of a statement, with its effect, to the handle that created it. Confined to one thread, apart from {@code cancel}. */
 final class JoinedStatement implements InvocationHandler {
 
-    /** Runs the execution of a statement. */
-    interface Runner {
-        @Nullable
-        Object run(SqlEffect effect, Invocations.Call execution) throws Throwable;
-    }
-
-    private final Statement statement;
-    private final SqlEffect created;
+    private final JoinedHandle owner;
     private final Connection handle;
-    private final Runner runner;
+    private final Call creation;
+    private final SqlEffect created;
 
+    /** The last call for each setting and parameter, and the SQL of the pending batch. A move repeats them. */
+    private final Map<Object, Call> settings = new LinkedHashMap<>();
+
+    private final List<Call> batched = new ArrayList<>();
+
+    /** Those on earlier connections stay open with their result sets. */
+    private final List<Statement> replaced = new ArrayList<>(0);
+
+    private BorrowedConnection connection;
+    private volatile Statement statement; // another thread may cancel it
     private SqlEffect batch = SqlEffect.READ;
+    private boolean isMovable = true;
 
-    private JoinedStatement(Statement statement, SqlEffect created, Connection handle, Runner runner) {
-        this.statement = statement;
-        this.created = created;
+    private JoinedStatement(JoinedHandle owner, Connection handle, BorrowedConnection connection, Call creation)
+            throws Throwable {
+        this.owner = owner;
         this.handle = handle;
-        this.runner = runner;
+        this.creation = creation;
+        this.created = effectOf(creation.method, creation.arguments);
+        this.connection = connection;
+        this.statement = (Statement) Objects.requireNonNull(creation.on(connection.connection()));
     }
 
-    /** @param type the interface that the application asked for */
-    static Object wrap(Class<?> type, Statement statement, SqlEffect created, Connection handle, Runner runner) {
+    /** @param creator the method of {@link Connection} that the application called on the handle */
+    static Object create(
+            JoinedHandle owner,
+            Connection handle,
+            BorrowedConnection connection,
+            Method creator,
+            @Nullable Object @Nullable [] arguments)
+            throws Throwable {
         return Proxy.newProxyInstance(
                 JoinedStatement.class.getClassLoader(),
-                new Class<?>[] {type},
-                new JoinedStatement(statement, created, handle, runner));
+                new Class<?>[] {creator.getReturnType()},
+                new JoinedStatement(owner, handle, connection, new Call(creator, arguments)));
     }
 
     /** The least effect of the statement that a method of {@link Connection} creates. An updatable result set can write. */
@@ -59,20 +79,114 @@ final class JoinedStatement implements InvocationHandler {
         if (name.equals("equals")) {
             return arguments != null && proxy == arguments[0];
         }
+        if (name.equals("hashCode")) {
+            return System.identityHashCode(proxy);
+        }
         if (name.equals("getConnection")) {
             return handle;
         }
-        if (name.equals("addBatch")) {
-            batch = batch.and(effectOfText(arguments));
+        Call call = new Call(method, arguments);
+        Object result = name.startsWith("execute") ? execute(call) : forward(call);
+        return method.getReturnType() == ResultSet.class ? JoinedChild.wrap(ResultSet.class, result, proxy) : result;
+    }
+
+    boolean isOn(@Nullable BorrowedConnection other) {
+        return connection.equals(other);
+    }
+
+    /** Creates the statement again on another connection. Returns false if its parameters cannot be set again. */
+    boolean moveTo(BorrowedConnection target) throws Throwable {
+        if (isOn(target)) {
+            return true;
         }
-        if (!name.startsWith("execute")) {
-            return Invocations.forward(statement, method, arguments);
+        if (!isMovable || statement.isClosed()) {
+            return false;
         }
-        SqlEffect effect = created.and(name.endsWith("Batch") ? batch : effectOfText(arguments));
-        return runner.run(effect, () -> Invocations.forward(statement, method, arguments));
+        Statement copy = (Statement) Objects.requireNonNull(creation.on(target.connection()));
+        for (Call setting : settings.values()) {
+            setting.on(copy);
+        }
+        for (Call addition : batched) {
+            addition.on(copy);
+        }
+        replaced.add(statement);
+        statement = copy;
+        connection = target;
+        return true;
+    }
+
+    private @Nullable Object execute(Call call) throws Throwable {
+        boolean isBatch = call.method.getName().endsWith("Batch");
+        try {
+            return owner.execute(
+                    this, created.and(isBatch ? batch : effectOfText(call.arguments)), () -> call.on(statement));
+        } finally {
+            if (isBatch) {
+                batched.clear();
+            }
+        }
+    }
+
+    private @Nullable Object forward(Call call) throws Throwable {
+        Object result = call.on(statement);
+        String name = call.method.getName();
+        switch (name) {
+            case "addBatch" -> {
+                batch = batch.and(effectOfText(call.arguments));
+                if (call.arguments == null) {
+                    isMovable = false; // only the last parameters are kept
+                } else {
+                    batched.add(call);
+                }
+            }
+            case "clearBatch" -> batched.clear();
+            case "clearParameters" -> settings.values().removeIf(Call::isForParameter);
+            case "close" -> {
+                for (Statement earlier : replaced) {
+                    earlier.close();
+                }
+            }
+            case "registerOutParameter" -> isMovable = false;
+            default -> {
+                if (name.startsWith("set") && call.arguments != null) {
+                    remember(call, call.arguments);
+                }
+            }
+        }
+        return result;
+    }
+
+    private void remember(Call setter, @Nullable Object[] arguments) {
+        boolean isForParameter = setter.isForParameter();
+        settings.put(isForParameter ? Objects.requireNonNull(arguments[0]) : setter.method, setter);
+        if (isForParameter && (arguments[1] instanceof InputStream || arguments[1] instanceof Reader)) {
+            isMovable = false;
+        }
     }
 
     private static SqlEffect effectOfText(@Nullable Object @Nullable [] arguments) {
         return arguments != null && arguments[0] instanceof String sql ? SqlEffect.of(sql) : SqlEffect.READ;
+    }
+
+    /** A call that can be repeated on another target. */
+    private static final class Call {
+
+        private final Method method;
+        private final @Nullable Object @Nullable [] arguments;
+
+        Call(Method method, @Nullable Object @Nullable [] arguments) {
+            this.method = method;
+            this.arguments = arguments;
+        }
+
+        /** Only the setters of parameters take more than a value. */
+        boolean isForParameter() {
+            return method.getParameterCount() > 1;
+        }
+
+        @Nullable
+        Object on(Object target) throws Throwable {
+            return Invocations.forward(target, method, arguments);
+        }
     }
 }
