@@ -20,6 +20,7 @@
     <liquibase.version>4.33.0</liquibase.version>
     <dynamic-datasource.version>4.3.1</dynamic-datasource.version>
     <mybatis-spring-boot.version>4.1.0</mybatis-spring-boot.version>
+    <p6spy.version>3.9.1</p6spy.version>
   </properties>
 
   <dependencyManagement>
@@ -120,6 +121,35 @@
       <groupId>com.baomidou</groupId>
       <artifactId>dynamic-datasource-spring</artifactId>
       <version>${dynamic-datasource.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- without MongoDB and Avro, which both artifacts would bring -->
+      <groupId>org.springframework.batch</groupId>
+      <artifactId>spring-batch-core</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.batch</groupId>
+      <artifactId>spring-batch-infrastructure</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>p6spy</groupId>
+      <artifactId>p6spy</artifactId>
+      <version>${p6spy.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
