@@ -1,10 +1,13 @@
 package io.distlock.lock.autoconfigure.advice;
 
+import io.distlock.lock.LockManager;
+import io.distlock.lock.autoconfigure.LockEngineCustomizer;
 import io.distlock.lock.interceptor.DistributedLockAdvisor;
 import io.distlock.lock.interceptor.LockKeepingTransactionListener;
 import io.distlock.lock.interceptor.LockLostListenerRegistrar;
 import io.distlock.lock.interceptor.LockLostTransactionListener;
 import io.distlock.lock.interceptor.OptimisticTransactionListener;
+import io.distlock.lock.interceptor.call.EarlyReleaseCheck;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -53,5 +56,17 @@ public final class DistlockTransactionAutoConfiguration {
             LockLostTransactionListener lockLost,
             OptimisticTransactionListener optimistic) {
         return new LockLostListenerRegistrar(managers, lockKeeping, lockLost, optimistic);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(name = "distlockEarlyReleaseCheck")
+    LockEngineCustomizer distlockEarlyReleaseCheck() {
+        EarlyReleaseCheck check = new EarlyReleaseCheck();
+        return new LockEngineCustomizer() {
+            @Override
+            public LockManager manager(String name, LockManager manager) {
+                return check.around(manager);
+            }
+        };
     }
 }

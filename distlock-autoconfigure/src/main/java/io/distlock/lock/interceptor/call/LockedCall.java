@@ -59,11 +59,11 @@ public record LockedCall(
     }
 
     public LockHandle acquire() {
-        return required(manager.acquire(request));
+        return required(EarlyReleaseCheck.exempt(() -> manager.acquire(request)));
     }
 
     public Optional<LockHandle> tryAcquire() {
-        return required(manager.tryAcquire(request));
+        return required(EarlyReleaseCheck.exempt(() -> manager.tryAcquire(request)));
     }
 
     public CompletableFuture<LockHandle> acquireAsync() {

@@ -121,8 +121,9 @@ final class HibernateSessionCache implements SessionCache {
 
         String describe() {
             return ("it changes an entity %s that was loaded before the lock was acquired, so it can overwrite the changes of the"
-                            + " previous holder. Acquire the lock before the first read, call EntityManager.refresh or clear under the"
-                            + " lock, or add a @Version attribute. If the entity was loaded earlier in a web request, outside this"
+                            + " previous holder. Acquire the lock before the first read, add a @Version attribute, or call"
+                            + " EntityManager.flush and then refresh or clear under the lock. Without the flush, both discard the"
+                            + " transaction's pending changes. If the entity was loaded earlier in a web request, outside this"
                             + " transaction, set spring.jpa.open-in-view=false.")
                     .formatted(entry.getEntityName());
         }

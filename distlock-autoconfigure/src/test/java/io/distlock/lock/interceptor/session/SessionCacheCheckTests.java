@@ -122,7 +122,7 @@ class SessionCacheCheckTests {
                 .singleElement()
                 .asString()
                 .contains("Lock 'stock'", "Locked.stock", Item.class.getName())
-                .contains("open-in-view=false", "refresh", "before the first read");
+                .contains("open-in-view=false", "EntityManager.flush and then refresh or clear", "before the first read");
     }
 
     @Test
@@ -199,6 +199,26 @@ class SessionCacheCheckTests {
                 }))
                 .isEmpty();
         assertThat(items.pieces("pen")).isEqualTo(5);
+    }
+
+    @Test
+    void flushBeforeReloadingKeepsTheChangesOfTheEnclosingTransaction() {
+        List<Consumer<String>> reloads = List.of(sku -> entities.refresh(item(sku)), sku -> entities.clear());
+
+        assertThat(logOf(locked -> reloads.forEach(reload -> inTransaction(() -> {
+                    item("pen");
+                    jdbc.update("update item set pieces = pieces - 1 where sku = 'pen'");
+                    for (String sku : List.of("pen", "pen", "ink")) {
+                        locked.stock(sku, () -> {
+                            entities.flush();
+                            reload.accept(sku);
+                            item(sku).pieces--;
+                        });
+                    }
+                }))))
+                .isEmpty();
+        assertThat(items.pieces("pen")).isEqualTo(4);
+        assertThat(items.pieces("ink")).isEqualTo(8);
     }
 
     @Test

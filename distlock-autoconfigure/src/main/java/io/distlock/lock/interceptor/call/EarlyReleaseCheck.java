@@ -1,0 +1,95 @@
+package io.distlock.lock.interceptor.call;
+
+import io.distlock.lock.LockContext;
+import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.LockMode;
+import io.distlock.lock.LockRequest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Warns once per lock name when an exclusive lock is acquired programmatically inside a writing transaction and released before that
+ * transaction ends. It never rejects a call, because the lock may protect something other than the transaction's data. Thread-safe.
+ */
+public final class EarlyReleaseCheck {
+
+    private static final Log logger = LogFactory.getLog(EarlyReleaseCheck.class);
+    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            EarlyReleaseCheck.class.getClassLoader());
+
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    /** Adds the check to the blocking methods of a manager. Requires Spring's transaction support. */
+    public LockManager around(LockManager manager) {
+        return new CheckedManager(manager);
+    }
+
+    /** Runs the acquisition of an annotated method, whose annotation determines the release time. */
+    static <T> T exempt(Supplier<T> acquisition) {
+        return TRANSACTIONS_PRESENT ? ProgrammaticLocks.exempt(acquisition) : acquisition.get();
+    }
+
+    private void watch(LockRequest request, LockHandle handle) {
+        if (ProgrammaticLocks.isChecked()
+                && request.mode() != LockMode.READ
+                && !reported.contains(handle.key().name())
+                && !isReentrant(request)) {
+            ProgrammaticLocks.ofCurrentTransaction(this).add(handle);
+        }
+    }
+
+    private static boolean isReentrant(LockRequest request) {
+        return request.keys().stream()
+                .allMatch(key -> LockContext.current().handles(key).stream().anyMatch(LockHandle::isValid));
+    }
+
+    void report(String name) {
+        if (reported.add(name)) {
+            logger.warn(("Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can"
+                            + " read the data before this transaction commits, so updates can be lost. Acquire the lock before the"
+                            + " transaction begins, use @DistributedLock, or release the lock in"
+                            + " TransactionSynchronization.afterCompletion. Ignore this warning if the lock does not protect data that"
+                            + " this transaction writes.")
+                    .formatted(name));
+        }
+    }
+
+    private final class CheckedManager implements LockManager {
+
+        private final LockManager delegate;
+
+        CheckedManager(LockManager delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public Optional<LockHandle> tryAcquire(LockRequest request) {
+            Optional<LockHandle> handle = delegate.tryAcquire(request);
+            if (handle.isPresent()) {
+                watch(request, handle.get());
+            }
+            return handle;
+        }
+
+        @Override
+        public LockHandle acquire(LockRequest request) {
+            LockHandle handle = delegate.acquire(request);
+            watch(request, handle);
+            return handle;
+        }
+
+        /** Not checked: the lock is granted on another thread, and semaphores and leader electors use this method too. */
+        @Override
+        public CompletionStage<LockHandle> acquireAsync(LockRequest request) {
+            return delegate.acquireAsync(request);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.distlock.lock.interceptor.call;
+
+import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockLostException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The locks that were acquired programmatically in one transaction. Reports those that are already released when the transaction is about
+ * to commit or roll back. Confined to one thread at a time.
+ */
+final class ProgrammaticLocks implements TransactionSynchronization {
+
+    /** Bound as a transaction resource while an annotated method acquires its lock. */
+    private static final Object EXEMPT = new Object();
+
+    private final EarlyReleaseCheck check;
+    private final Deque<LockHandle> handles = new ArrayDeque<>();
+    private final Set<String> releasedNames = new LinkedHashSet<>();
+
+    private ProgrammaticLocks(EarlyReleaseCheck check) {
+        this.check = check;
+    }
+
+    /** Whether this thread is in a writing transaction, and is not acquiring an {@linkplain #exempt exempt} lock. */
+    static boolean isChecked() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && !TransactionSynchronizationManager.hasResource(EXEMPT);
+    }
+
+    static <T> T exempt(Supplier<T> acquisition) {
+        if (!isChecked()) {
+            return acquisition.get();
+        }
+        TransactionSynchronizationManager.bindResource(EXEMPT, EXEMPT);
+        try {
+            return acquisition.get();
+        } finally {
+            TransactionSynchronizationManager.unbindResourceIfPossible(EXEMPT);
+        }
+    }
+
+    static ProgrammaticLocks ofCurrentTransaction(EarlyReleaseCheck check) {
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof ProgrammaticLocks present) {
+                return present;
+            }
+        }
+        ProgrammaticLocks first = new ProgrammaticLocks(check);
+        TransactionSynchronizationManager.registerSynchronization(first);
+        return first;
+    }
+
+    /** Drops the latest handles if they have ended, so that a batch job does not accumulate them. */
+    void add(LockHandle handle) {
+        while (!handles.isEmpty() && !handles.getLast().isValid()) {
+            recordIfReleased(handles.removeLast());
+        }
+        handles.addLast(handle);
+    }
+
+    /** Only this callback reports, so locks that are acquired or released in later callbacks cause no warning. */
+    @Override
+    public void beforeCompletion() {
+        handles.forEach(this::recordIfReleased);
+        releasedNames.forEach(check::report);
+    }
+
+    private void recordIfReleased(LockHandle handle) {
+        try {
+            handle.requireValid();
+        } catch (LockLostException lost) {
+            // A loss is not a release, and is logged by the engine.
+        } catch (IllegalStateException released) {
+            releasedNames.add(handle.key().name());
+        }
+    }
+}
