@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +28,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
@@ -43,7 +48,7 @@ class ServiceListTests {
             "distlock.txn.http.targets.order.url=http://localhost:1",
             "distlock.txn.http.targets.stock.url=http://localhost:1");
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(IncompleteSettings.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ServiceList.class.getPackageName());
 
     @AfterEach
     void resetLogger() {
@@ -115,6 +120,24 @@ class ServiceListTests {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).contains("distlock.txn.http.services is set, but distlock.txn.http.enabled is not");
+    }
+
+    @Test
+    void databaseWorkOnAnotherThreadIsReported(CapturedOutput output) {
+        logger.setLevel(Level.WARN);
+
+        service.run(context -> {
+            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+            Runnable query = () -> context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
+            coordinator.execute(TransactionOptions.of("parallel").withTimeout(TestTimeout.LIMIT), () -> {
+                query.run();
+                assertThat(output).doesNotContain("uses the database on the thread");
+                return CompletableFuture.runAsync(query, coordinator.propagating(task -> new Thread(task).start()))
+                        .get();
+            });
+        });
+
+        assertThat(output).contains("Transaction 'parallel' uses the database on the thread of an executor");
     }
 
     @Test

@@ -33,7 +33,7 @@ public record Refusal(Reason reason, String message) {
         OTHER_LOG(
                 409,
                 "Transaction %s is decided in another log than that of this service. Either set distlock.txn.log.scope=service in the initiating service"
-                        + " and list it in distlock.txn.http.services here, or give both the same distlock.txn.log.jdbc.url"),
+                        + " and list it in distlock.txn.services (or distlock.txn.http.services) here, or give both the same distlock.txn.log.jdbc.url"),
         NO_SERVICE_LOG(404, "This service has no log of its own: distlock.txn.log.scope is not 'service'"),
         NO_COORDINATOR(404, "Transaction %s has no live coordinator"),
         FINISHED(409, "Transaction %s is decided already"),

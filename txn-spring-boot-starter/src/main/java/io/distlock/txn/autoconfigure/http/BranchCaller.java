@@ -1,10 +1,12 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.http.CallGuard.Permit;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
+import io.distlock.txn.autoconfigure.incoming.DependentCalls;
+import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.remote.OutgoingCall;
@@ -69,7 +71,7 @@ public final class BranchCaller {
     /** Runs work on a circuit breaker's thread. Only its remote calls join the transaction. */
     public <T extends @Nullable Object> T carrying(Transaction transaction, Supplier<T> work) {
         carried.set(transaction);
-        try {
+        try (Scope marked = CarriedTransaction.enter(transaction)) {
             return work.get();
         } finally {
             carried.remove();

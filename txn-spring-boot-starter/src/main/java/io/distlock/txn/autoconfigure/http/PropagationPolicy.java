@@ -48,7 +48,7 @@ public final class PropagationPolicy {
         report(
                 transaction,
                 "calls service '%s', which is not configured as a participant".formatted(service),
-                "Add it to distlock.txn.http.services. " + LEAVE);
+                "Add it to distlock.txn.services (or distlock.txn.http.services). " + LEAVE);
     }
 
     /** Only warns, because a correct method can call a third party. */
@@ -61,7 +61,7 @@ public final class PropagationPolicy {
         if (reported.size() < ADDRESSES_PER_METHOD_MAX && reported.add(request.origin())) {
             logger.warn(
                     ("Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that"
-                                    + " call. If that is one of your services, add it to distlock.txn.http.services and set"
+                                    + " call. If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
                                     + " distlock.txn.http.targets.<name>.url to this address. Call a third party from a @Try method. %s")
                             .formatted(method, request.method(), request.origin(), LEAVE));
         }

@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
+import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,13 +27,13 @@ final class DataSourceProxies {
     private DataSourceProxies() {}
 
     /** @param database null for a router */
-    static DataSource create(DataSource target, @Nullable JoinedDatabase database, Connections connections) {
+    static DataSource create(DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
         ProxyFactory factory = new ProxyFactory(target);
         factory.addInterface(TransparentDataSource.class);
         int modifiers = target.getClass().getModifiers();
         factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(
-                (MethodInterceptor) invocation -> invoke(invocation, database, connections));
+                (MethodInterceptor) invocation -> invoke(invocation, database, warnings, connections));
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
         factory.setFrozen(true); // other methods then call the target directly
@@ -62,7 +64,7 @@ final class DataSourceProxies {
     }
 
     private static @Nullable Object invoke(
-            MethodInvocation invocation, @Nullable JoinedDatabase database, Connections connections) throws Throwable {
+            MethodInvocation invocation, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) throws Throwable {
         String method = invocation.getMethod().getName();
         @Nullable Object[] arguments = invocation.getArguments();
         if (!method.equals("getConnection")) {
@@ -73,6 +75,7 @@ final class DataSourceProxies {
         }
         JoinedTransaction transaction = JoinedTransaction.current().orElse(null);
         if (transaction == null) {
+            CarriedTransaction.current().filter(any -> !RunningStep.isActive()).ifPresent(warnings::otherThread);
             return invocation.proceed();
         }
         if (arguments.length > 0) {

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.local.Route;
 import io.distlock.txn.autoconfigure.xa.LocalXaBranches;
 import io.distlock.txn.autoconfigure.xa.XaProperties;
@@ -49,6 +50,7 @@ import org.springframework.util.function.SingletonSupplier;
 final class JoinedDataSources
         implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
 
+    private final JoinedWarnings warnings = new JoinedWarnings(new StrictMode(false));
     private final List<JoinedDatabase> databases = new CopyOnWriteArrayList<>();
 
     /** What replaces each data source that was seen, so that a pool behind several routers has one participant. */
@@ -148,14 +150,14 @@ final class JoinedDataSources
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
             targetsOf(dataSource).forEach((key, target) -> join(target, name + "." + key));
-            return DataSourceProxies.create(dataSource, null, transaction -> connectThrough(dataSource, name));
+            return DataSourceProxies.create(dataSource, null, warnings, transaction -> connectThrough(dataSource, name));
         }
         if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {
             return dataSource;
         }
         JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
         databases.add(database);
-        return DataSourceProxies.create(dataSource, database, transaction -> transaction.getConnection(database));
+        return DataSourceProxies.create(dataSource, database, warnings, transaction -> transaction.getConnection(database));
     }
 
     /** Recovery has to know every database from the start, so a later target cannot join. */

@@ -63,6 +63,15 @@ final class JoinedWarnings {
                         + " meant to be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers.");
     }
 
+    void otherThread(Transaction transaction) {
+        lenient.report(
+                logger,
+                ("Transaction '%s' uses the database on the thread of an executor or circuit breaker. That work does not see the"
+                                + " transaction's changes, and a rollback does not undo it.")
+                        .formatted(transaction.options().name()),
+                "Run only remote calls and TCC steps there, and write on the thread of the annotated method.");
+    }
+
     void unobservedManager(Transaction transaction) {
         lenient.report(
                 logger,

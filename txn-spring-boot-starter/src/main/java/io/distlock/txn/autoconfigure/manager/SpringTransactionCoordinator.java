@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import org.springframework.context.annotation.Scope;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.HeuristicCompletionException;
 import org.springframework.transaction.TransactionDefinition;
@@ -76,7 +77,8 @@ public final class SpringTransactionCoordinator implements TransactionCoordinato
             }
             RunningEngine engine = engines.engineOf(transaction.get()).orElseGet(() -> engines.engine(""));
             executor.execute(() -> {
-                try (Scope scope = engine.bind(transaction.get())) {
+                try (Scope scope = engine.bind(transaction.get());
+ Scope carried = CarriedTransaction.enter(transaction.get())) {
                     task.run();
                 }
             });
