@@ -70,8 +70,10 @@ public final class AutoCommittedWrite {
     /** The warning has no SQLSTATE of its own, and its text may be translated. The driver is optional, hence the reflection. */
     private static boolean isCancellation(SQLWarning warning) {
         try {
-            Object details = warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
-            return "SyncRepWaitForLSN".equals(details.getClass().getMethod("getRoutine").invoke(details));
+            Object details =
+                    warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
+            return "SyncRepWaitForLSN"
+                    .equals(details.getClass().getMethod("getRoutine").invoke(details));
         } catch (ReflectiveOperationException e) {
             return String.valueOf(warning.getMessage()).contains("wait for synchronous replication");
         }

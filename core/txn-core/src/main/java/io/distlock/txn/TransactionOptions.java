@@ -12,7 +12,11 @@ import java.time.Duration;
  * @param independentCalls see {@link DistributedTransaction#independentCalls}
  */
 public record TransactionOptions(
-        String name, Duration timeout, Completion completion, boolean rollbackOnBranchFailure, boolean independentCalls) {
+        String name,
+        Duration timeout,
+        Completion completion,
+        boolean rollbackOnBranchFailure,
+        boolean independentCalls) {
 
     /** What applies if nothing else is said. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);

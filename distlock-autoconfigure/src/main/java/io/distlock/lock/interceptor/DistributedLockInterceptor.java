@@ -59,7 +59,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         this.attempts = attempts;
         this.afterTransaction =
                 SpringTransactions.arePresent() ? new SpringAfterTransaction(parts.strict()) : AfterTransaction.NEVER;
-        this.threadTransactions = SpringTransactions.arePresent() ? new ThreadBoundTransactions(afterTransaction) : null;
+        this.threadTransactions =
+                SpringTransactions.arePresent() ? new ThreadBoundTransactions(afterTransaction) : null;
         this.transactions = SpringTransactions.optimistic();
     }
 

@@ -44,15 +44,16 @@ public final class OptimisticTransactionListener implements TransactionExecution
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
         if (!DeferredCommit.isDeferred(transaction)) {
-        attempts.forEach(commitFailure == null ? OptimisticAttempt::afterCommit : OptimisticAttempt::outcomeUnknown);
+            attempts.forEach(
+                    commitFailure == null ? OptimisticAttempt::afterCommit : OptimisticAttempt::outcomeUnknown);
         }
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable rollbackFailure) {
         if (!DeferredCommit.isDeferred(transaction)) {
-        attempts.forEach(
-                rollbackFailure == null ? OptimisticAttempt::afterRollback : OptimisticAttempt::outcomeUnknown);
+            attempts.forEach(
+                    rollbackFailure == null ? OptimisticAttempt::afterRollback : OptimisticAttempt::outcomeUnknown);
         }
     }
 }

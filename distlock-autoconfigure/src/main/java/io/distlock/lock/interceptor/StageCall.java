@@ -1,9 +1,5 @@
 package io.distlock.lock.interceptor;
 
-import org.apache.commons.logging.LogFactory;
-import org.apache.commons.logging.Log;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
@@ -15,9 +11,13 @@ import io.distlock.lock.interceptor.call.JointRelease;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.call.OtherAdvice;
 import io.distlock.lock.interceptor.call.WorkInterrupt;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 
@@ -202,9 +202,10 @@ final class StageCall {
         stage.whenComplete((value, failure) -> ended.complete(true));
         var unused = ended.thenAccept(inTime -> {
             if (!inTime) {
-                logger.warn(("Lock '%s' is still held %d s after its call was cancelled, because the future that the method returned"
-                                + " has not completed. Complete that future when its work ends, or set maxHoldTime.")
-                        .formatted(call.request().key(), patience.toSeconds()));
+                logger.warn(
+                        ("Lock '%s' is still held %d s after its call was cancelled, because the future that the method returned"
+                                        + " has not completed. Complete that future when its work ends, or set maxHoldTime.")
+                                .formatted(call.request().key(), patience.toSeconds()));
             }
         });
     }

@@ -1,12 +1,10 @@
 package io.distlock.lock.interceptor;
 
-import io.distlock.devservers.TestTimeout;
-import java.util.Objects;
-import reactor.core.publisher.Mono;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockLostException;
@@ -15,6 +13,7 @@ import io.distlock.lock.OnLost;
 import io.distlock.lock.ReleaseTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
@@ -40,6 +39,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 @ExtendWith(OutputCaptureExtension.class)
 class LockTransactionTests {
@@ -338,8 +338,8 @@ class LockTransactionTests {
 
         Mono<String> assembled = Objects.requireNonNull(transaction.execute(status -> stock.quote()));
         assembled.block(TestTimeout.LIMIT);
-        stock.withoutTransaction(() -> transaction.executeWithoutResult(
-                status -> stock.quote().block(TestTimeout.LIMIT)));
+        stock.withoutTransaction(
+                () -> transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT)));
         assertThat(output).doesNotContain("REPEATABLE READ");
         transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));
         transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));

@@ -1,12 +1,8 @@
 package io.distlock.lock.interceptor;
 
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.awaitility.Awaitility;
-import io.distlock.devservers.TestTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -19,8 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import reactor.core.publisher.Mono;
 
 class StageCallTests {

@@ -62,6 +62,7 @@ public interface DeferredCommit {
     }
 
     private static Optional<DeferredCommit> bound() {
-        return Optional.ofNullable((DeferredCommit) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+        return Optional.ofNullable(
+                (DeferredCommit) TransactionSynchronizationManager.getResource(DeferredCommit.class));
     }
 }

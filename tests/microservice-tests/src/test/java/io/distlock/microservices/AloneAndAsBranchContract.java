@@ -1,10 +1,5 @@
 package io.distlock.microservices;
 
-import io.distlock.txn.remote.RemoteHeaders;
-import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.beans.factory.annotation.Autowired;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -17,6 +12,7 @@ import io.distlock.lock.LockRequest;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.http.TargetAddresses;
+import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
@@ -43,6 +39,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -53,8 +50,11 @@ import org.springframework.context.annotation.Import;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
@@ -78,7 +78,9 @@ abstract class AloneAndAsBranchContract {
         cluster.jdbc("stock")
                 .sql("CREATE TABLE item (sku VARCHAR(40) PRIMARY KEY, free INT CHECK (free >= 0))")
                 .update();
-        cluster.jdbc("order").sql("CREATE TABLE purchase (sku VARCHAR(40) PRIMARY KEY)").update();
+        cluster.jdbc("order")
+                .sql("CREATE TABLE purchase (sku VARCHAR(40) PRIMARY KEY)")
+                .update();
         working = start("stock", StockService.class, mode, "spring.jpa.open-in-view=false", "distlock.strict=true");
         other = start("stock", StockService.class, mode, "spring.jpa.open-in-view=true", "distlock.strict=false");
         routed = start(
@@ -90,7 +92,8 @@ abstract class AloneAndAsBranchContract {
                 "fallback.url=" + cluster.url("fallback"),
                 "distlock.jdbc.data-source=tenant",
                 "distlock.txn.log.jdbc.data-source=tenant");
-        order = start("order", OrderService.class, mode, "distlock.txn.http.targets.stock.url=" + Cluster.address(working));
+        order = start(
+                "order", OrderService.class, mode, "distlock.txn.http.targets.stock.url=" + Cluster.address(working));
         ClientHttpRequestFactory http = new JdkClientHttpRequestFactory();
         client = order.getBean(RestClient.Builder.class)
                 .baseUrl(Cluster.address(working))
@@ -374,7 +377,8 @@ abstract class AloneAndAsBranchContract {
 
     @Test
     void sixtyCallsFitInAPoolOfTenOrFailWithTheCause(CapturedOutput output) {
-        List<String> skus = Stream.generate(AloneAndAsBranchContract::item).limit(60).toList();
+        List<String> skus =
+                Stream.generate(AloneAndAsBranchContract::item).limit(60).toList();
 
         Throwable failure =
                 catchThrowable(() -> Cluster.inTransaction(order, () -> skus.forEach(sku -> call("jdbc", sku))));
@@ -482,8 +486,10 @@ abstract class AloneAndAsBranchContract {
                 })
                 .build();
 
-        Cluster.inTransaction(order, () -> Stream.of("locked", "read")
-                .forEach(handler -> older.post().uri("/{handler}?sku={sku}", handler, sku).retrieve().toBodilessEntity()));
+        Cluster.inTransaction(order, () -> Stream.of("locked", "read").forEach(handler -> older.post()
+                .uri("/{handler}?sku={sku}", handler, sku)
+                .retrieve()
+                .toBodilessEntity()));
 
         assertThat(effects(sku)).containsExactly("read 100");
         assertThat(output).containsPattern("WARN.*calls this service more than once.*does not see the writes");
@@ -609,7 +615,8 @@ abstract class AloneAndAsBranchContract {
         @PostMapping("/pay")
         @Transactional
         public void pay(String sku) {
-            jdbc.sql("INSERT INTO purchase VALUES ('p-%s')".formatted(UUID.fromString(sku))).update();
+            jdbc.sql("INSERT INTO purchase VALUES ('p-%s')".formatted(UUID.fromString(sku)))
+                    .update();
         }
 
         @DistributedTransaction

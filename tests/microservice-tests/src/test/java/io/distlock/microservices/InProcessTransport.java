@@ -42,9 +42,14 @@ final class InProcessTransport implements CommandSender {
         }
         List<String> contexts = List.of(branch.get().context());
         ServiceBranches.Handled handled = remotely(() -> bean(ServiceBranches.class)
-                .handle("record", contexts, branch.get().writes().stream().toList(), () -> calls.record(id).equals(id)));
+                .handle("record", contexts, branch.get().writes().stream().toList(), () -> calls.record(id)
+                        .equals(id)));
         branch.get()
-                .responded(handled.failure().isEmpty(), "a result", handled.vote().stream().toList(), handled.writes().stream().toList());
+                .responded(
+                        handled.failure().isEmpty(),
+                        "a result",
+                        handled.vote().stream().toList(),
+                        handled.writes().stream().toList());
         if (handled.failure().isPresent()) {
             throw new IllegalStateException("The call failed", handled.failure().get());
         }

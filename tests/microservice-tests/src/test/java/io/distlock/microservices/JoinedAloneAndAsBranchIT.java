@@ -1,7 +1,5 @@
 package io.distlock.microservices;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.HttpStatusCodeException;
 
 /** Runs the handlers on joined connections, with the application's own pools and transaction manager. */
@@ -37,7 +37,8 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
         "overdraw-then-take, open-in-view, 99"
     })
     void whatJtaChangesStaysTheSame(String handler, String instance, int free) throws Exception {
-        sendRequestsTo(Map.of("plain", working, "open-in-view", other, "routed", routed).get(instance));
+        sendRequestsTo(Map.of("plain", working, "open-in-view", other, "routed", routed)
+                .get(instance));
         String alone = item();
         String committed = item();
         String rolledBack = item();
@@ -101,11 +102,9 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
     void caughtFailureOfACallThatWroteDoomsTheTransaction() {
         String sku = item();
 
-        assertThatThrownBy(() -> Cluster.inTransaction(
-                        order,
-                        () -> client.post()
-                                .uri("/jdbc?sku={sku}&fail=true", sku)
-                                .exchange((request, response) -> response.getStatusCode())))
+        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> client.post()
+                        .uri("/jdbc?sku={sku}&fail=true", sku)
+                        .exchange((request, response) -> response.getStatusCode())))
                 .isInstanceOf(TransactionRolledBackException.class);
     }
 

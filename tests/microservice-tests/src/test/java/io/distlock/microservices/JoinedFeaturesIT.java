@@ -110,12 +110,12 @@ class JoinedFeaturesIT {
 
         @Test
         void localRollbackAfterAStepRollsBackEverything() {
-            assertThatThrownBy(() -> inTransaction(() -> assertThatThrownBy(() -> bean(Entries.class)
-                                    .failAfter(() -> {
+            assertThatThrownBy(() -> inTransaction(
+                            () -> assertThatThrownBy(() -> bean(Entries.class).failAfter(() -> {
                                         bean(Entries.class).announce(id + "-row", false);
                                         bean(Card.class).charge(id + "-charged");
                                     }))
-                            .hasMessage("failed")))
+                                    .hasMessage("failed")))
                     .isInstanceOf(TransactionRolledBackException.class);
 
             assertOutcome(List.of("-charged", "-charged-refunded"), List.of());

@@ -141,8 +141,14 @@ class OperationsIT {
     @Test
     void secretIsRotatedInThreeDeployments() {
         try (ShopCustomers customers = new ShopCustomers(shop)) {
-            deploySecrets(customers, Release::withOtherMode, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "old"));
-            deploySecrets(customers, Release::withOtherMode, Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
+            deploySecrets(
+                    customers,
+                    Release::withOtherMode,
+                    Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "old"));
+            deploySecrets(
+                    customers,
+                    Release::withOtherMode,
+                    Map.of(KEYS + "old", OLD_SECRET, KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
             deploySecrets(customers, UnaryOperator.identity(), Map.of(KEYS + "new", NEW_SECRET, SIGNING_KEY, "new"));
         }
 
@@ -257,7 +263,8 @@ class OperationsIT {
     }
 
     /** The initiator is deployed second, so that calls go from the former secrets to these, and the other way round. */
-    private static void deploySecrets(ShopCustomers customers, UnaryOperator<Release> alongside, Map<String, String> secrets) {
+    private static void deploySecrets(
+            ShopCustomers customers, UnaryOperator<Release> alongside, Map<String, String> secrets) {
         Map<String, String> former = shop.instanceOf(ORDER).release().secrets();
         UnaryOperator<Release> change = release -> alongside.apply(release).withSecrets(secrets);
         deploy(customers, STOCK, change, () -> {

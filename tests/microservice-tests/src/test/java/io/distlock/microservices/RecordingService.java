@@ -1,14 +1,14 @@
 package io.distlock.microservices;
 
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import java.util.Set;
 import com.google.protobuf.StringValue;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

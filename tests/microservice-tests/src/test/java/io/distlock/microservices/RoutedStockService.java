@@ -30,12 +30,14 @@ class RoutedStockService {
     }
 
     @Bean
-    DataSource tenant(ObjectProvider<XADataSourceWrapper> jta, @Value("${spring.datasource.url}") String url) throws Exception {
+    DataSource tenant(ObjectProvider<XADataSourceWrapper> jta, @Value("${spring.datasource.url}") String url)
+            throws Exception {
         return pool(jta.getIfAvailable(), url);
     }
 
     @Bean
-    DataSource fallback(ObjectProvider<XADataSourceWrapper> jta, @Value("${fallback.url}") String url) throws Exception {
+    DataSource fallback(ObjectProvider<XADataSourceWrapper> jta, @Value("${fallback.url}") String url)
+            throws Exception {
         return pool(jta.getIfAvailable(), url);
     }
 
@@ -55,7 +57,10 @@ class RoutedStockService {
     private DataSource pool(@Nullable XADataSourceWrapper jta, String url) throws Exception {
         return jta != null
                 ? jta.wrapDataSource(xa(url))
-                : DataSourceBuilder.create().url(url).username(user.isEmpty() ? null : user).build();
+                : DataSourceBuilder.create()
+                        .url(url)
+                        .username(user.isEmpty() ? null : user)
+                        .build();
     }
 
     private XADataSource xa(String url) throws ClassNotFoundException {

@@ -1,7 +1,5 @@
 package io.distlock.microservices;
 
-import io.distlock.txn.engine.DatabaseWrites;
-import io.distlock.txn.engine.AdoptingTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,6 +8,8 @@ import io.distlock.microservices.CallingService.Client;
 import io.distlock.tck.transport.TransportContract;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.grpc.CallOptions;
@@ -119,7 +119,8 @@ class TransportContractIT {
             Cluster.inTransaction(order, () -> {
                 call(id);
 
-                AdoptingTransaction transaction = (AdoptingTransaction) coordinator().current().orElseThrow();
+                AdoptingTransaction transaction =
+                        (AdoptingTransaction) coordinator().current().orElseThrow();
                 assertThat(transaction.writes().forRequest().orElseThrow().writes())
                         .extracting(DatabaseWrites.Write::handler)
                         .singleElement()
@@ -324,9 +325,7 @@ class TransportContractIT {
 
         assertThatThrownBy(() -> inTransaction(() -> order.getBean(CircuitBreakerFactory.class)
                         .create("manual")
-                        .run(
-                                () -> separate.call(Client.REST_CLIENT, id),
-                                cause -> "fallback")))
+                        .run(() -> separate.call(Client.REST_CLIENT, id), cause -> "fallback")))
                 .isInstanceOf(TransactionRolledBackException.class)
                 .hasStackTraceContaining("from a separate transaction that began on a circuit breaker's thread")
                 .hasStackTraceContaining("Put only the remote call inside the circuit breaker");

@@ -21,7 +21,8 @@ final class IncompleteSettings {
     private IncompleteSettings() {}
 
     static void check(DistributedTransactionProperties properties, Environment environment) {
-        if (!properties.services().isEmpty() || BooleanProperty.read(environment, ENABLED).isPresent()) {
+        if (!properties.services().isEmpty()
+                || BooleanProperty.read(environment, ENABLED).isPresent()) {
             return;
         }
         if (StringUtils.hasText(properties.secret())) {

@@ -31,7 +31,8 @@ public final class ServiceList {
     public static boolean joinConnections(Environment environment) {
         return areListed(environment)
                 && !BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false)
-                && BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true);
+                && BooleanProperty.read(environment, "distlock.txn.local.enabled")
+                        .orElse(true);
     }
 
     /** Reports work that would not be atomic. With listed services, it rejects such work by default. */
@@ -48,7 +49,8 @@ public final class ServiceList {
         for (String name : names) {
             if (!NAME.matcher(name).matches()) {
                 throw new TransactionConfigurationException(
-                        "%s contains '%s', which is not the name of a service".formatted(PROPERTY, OutsideText.of(name)),
+                        "%s contains '%s', which is not the name of a service"
+                                .formatted(PROPERTY, OutsideText.of(name)),
                         "Separate the names with ASCII commas, as in: order, stock. A name has up to 48 ASCII letters, digits, dots,"
                                 + " hyphens and underscores.");
             }

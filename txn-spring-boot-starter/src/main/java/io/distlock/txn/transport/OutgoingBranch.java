@@ -1,8 +1,8 @@
 package io.distlock.txn.transport;
 
-import java.util.Optional;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A call to another service that is a branch of a transaction. Report its end before the application sees the result, below any decoder

@@ -54,7 +54,8 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule onlyTheirOwnPackagesKnowTheBackEnds = noClasses()
             .that()
-            .resideOutsideOfPackages("..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..messaging..")
+            .resideOutsideOfPackages(
+                    "..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..messaging..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -76,11 +76,14 @@ class ServiceListTests {
         service.withPropertyValues(
                         "distlock.txn.log.scope=shared", "distlock.txn.http.enabled=false", "distlock.txn.lock-wait=1s")
                 .run(context -> {
-                    DistributedTransactionProperties properties = context.getBean(DistributedTransactionProperties.class);
+                    DistributedTransactionProperties properties =
+                            context.getBean(DistributedTransactionProperties.class);
 
                     assertThat(properties.log().scope()).isEqualTo(LogScope.SHARED);
                     assertThat(properties.lockWait()).hasSeconds(1);
-                    assertThat(context).doesNotHaveBean(BranchCaller.class).hasSingleBean(JoinedConnections.Factory.class);
+                    assertThat(context)
+                            .doesNotHaveBean(BranchCaller.class)
+                            .hasSingleBean(JoinedConnections.Factory.class);
                 });
     }
 
@@ -128,7 +131,8 @@ class ServiceListTests {
 
         service.run(context -> {
             TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
-            Runnable query = () -> context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
+            Runnable query = () ->
+                    context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
             coordinator.execute(TransactionOptions.of("parallel").withTimeout(TestTimeout.LIMIT), () -> {
                 query.run();
                 assertThat(output).doesNotContain("uses the database on the thread");
@@ -143,9 +147,13 @@ class ServiceListTests {
     @Test
     void anotherDatabaseFailsAndNamesJta() throws SQLException {
         DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
-        Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName()).thenReturn("Oracle");
+        Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName())
+                .thenReturn("Oracle");
         ApplicationContextRunner withOracle = service.withBean("reports", DataSource.class, () -> oracle)
-                .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true", "spring.sql.init.mode=never");
+                .withPropertyValues(
+                        "distlock.txn.log.type=memory",
+                        "distlock.txn.log.memory.allowed=true",
+                        "spring.sql.init.mode=never");
 
         withOracle.run(context -> assertThat(context)
                 .getFailure()

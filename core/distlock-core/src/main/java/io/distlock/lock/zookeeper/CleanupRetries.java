@@ -1,14 +1,14 @@
 package io.distlock.lock.zookeeper;
 
-import org.apache.zookeeper.KeeperException.Code;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.zookeeper.KeeperException.Code;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Repeats a request that deletes something in ZooKeeper until it is answered, or the session that it belongs to is over. Thread-safe. */
 final class CleanupRetries {

@@ -92,7 +92,8 @@ public final class DatabaseWrites {
         if (role == null) {
             Mode mode = policy.rejects() ? Mode.REJECT : Mode.WARN;
             String name = "transaction '%s'".formatted(transaction.options().name());
-            role = new Role(policy, transaction.options().independentCalls() ? Mode.IGNORE : mode, () -> name, List.of());
+            role = new Role(
+                    policy, transaction.options().independentCalls() ? Mode.IGNORE : mode, () -> name, List.of());
         }
     }
 
@@ -126,7 +127,9 @@ public final class DatabaseWrites {
         String location = database.location();
         String service = current.policy().service();
         String handler = current.handler().get();
-        Stream.concat(current.received().stream().filter(write -> conflicts(write, service, handler)), ofCallees.stream())
+        Stream.concat(
+                        current.received().stream().filter(write -> conflicts(write, service, handler)),
+                        ofCallees.stream())
                 .filter(write -> write.database().equals(location))
                 .forEach(write -> report(
                         current,
@@ -143,7 +146,8 @@ public final class DatabaseWrites {
             Stream<Write> all = Stream.of(ownWrites(current, true), current.received(), ofCallees)
                     .flatMap(writes -> writes.stream())
                     .distinct();
-            return new Summary(current.mode(), current.mode() == Mode.IGNORE ? List.of() : all.toList(), Optional.empty());
+            return new Summary(
+                    current.mode(), current.mode() == Mode.IGNORE ? List.of() : all.toList(), Optional.empty());
         });
     }
 
@@ -200,7 +204,9 @@ public final class DatabaseWrites {
     private static boolean conflicts(Write write, String service, String handler) {
         return write.byCaller()
                 || !write.service().equals(service)
-                || (!handler.isEmpty() && !write.handler().isEmpty() && !write.handler().equals(handler));
+                || (!handler.isEmpty()
+                        && !write.handler().isEmpty()
+                        && !write.handler().equals(handler));
     }
 
     private static String describe(String service, String handler) {

@@ -1,14 +1,14 @@
 package io.distlock.txn.remote;
 
-import io.distlock.txn.TransactionRolledBackException;
-import io.distlock.txn.spi.Vote;
-import io.distlock.txn.engine.VotedBranch;
-import java.util.function.Supplier;
-import java.util.Optional;
-import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.engine.VotedBranch;
+import io.distlock.txn.spi.Vote;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** One call to another service. Ends once, with {@link #answered}, {@link #failed} or {@link #discarded}. Thread-safe. */
 public final class OutgoingCall {
@@ -62,14 +62,18 @@ public final class OutgoingCall {
             List<VotedBranch> votes = accepted.answer().votes();
             WritesHeader.RESPONSE.read(keys, context, writes).ifPresent(transaction.writes()::called);
             if (votes.get(0).vote() == Vote.ROLLBACK) {
-                transaction.setRollbackOnly(new TransactionRolledBackException(
-                        "Service '%s' voted to roll back branch %s after %s. %s"
+                transaction.setRollbackOnly(
+                        new TransactionRolledBackException("Service '%s' voted to roll back branch %s after %s. %s"
                                 .formatted(context.audience(), branch, exchange.get(), cause(writes))));
             }
             transaction.answered(branch, votes);
         } else if (read instanceof CallAnswer.Read.Refused refused) {
             failed(new RemoteCallException("Service '%s' gave no vote for branch %s after %s: %s"
-                    .formatted(context.audience(), branch, exchange.get(), refused.refusal().message())));
+                    .formatted(
+                            context.audience(),
+                            branch,
+                            exchange.get(),
+                            refused.refusal().message())));
         }
     }
 

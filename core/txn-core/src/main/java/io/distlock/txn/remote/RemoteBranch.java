@@ -1,14 +1,14 @@
 package io.distlock.txn.remote;
 
-import java.util.function.Supplier;
-import java.util.Optional;
-import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.Vote;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The work for one call of another service. Thread-safe. */
 public final class RemoteBranch {

@@ -31,11 +31,16 @@ enum WritesHeader {
 
     /** Leaves out the writes that do not fit. */
     String write(RemoteKeys keys, CallContext call, Summary summary) {
-        String rejection = summary.rejection().map(text -> ";r=" + encodeRejection(text)).orElse("");
+        String rejection =
+                summary.rejection().map(text -> ";r=" + encodeRejection(text)).orElse("");
         StringJoiner writes = new StringJoiner(",");
         for (Write write : summary.writes()) {
             String text = String.join(
-                    "@", encode(write.database()), encode(write.service()), encode(write.handler()), write.byCaller() ? "C" : "E");
+                    "@",
+                    encode(write.database()),
+                    encode(write.service()),
+                    encode(write.handler()),
+                    write.byCaller() ? "C" : "E");
             if (writes.length() + text.length() + rejection.length() < CONTENT_LENGTH_MAX) {
                 writes.add(text);
             }

@@ -62,10 +62,11 @@ final class ListedDatabases {
 
     private void warn(String key, String problem) {
         if (reported.add(key)) {
-            log.accept(("A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed"
-                            + " databases, so a rollback can skip the cancel and a commit can stay pending. Add the key to all() on every"
-                            + " instance before its first try. If it is an alias, return the listed key from current()")
-                    .formatted(participant, Printable.of(String.valueOf(key)), problem));
+            log.accept(
+                    ("A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed"
+                                    + " databases, so a rollback can skip the cancel and a commit can stay pending. Add the key to all() on every"
+                                    + " instance before its first try. If it is an alias, return the listed key from current()")
+                            .formatted(participant, Printable.of(String.valueOf(key)), problem));
         }
     }
 }

@@ -51,7 +51,9 @@ final class DatabaseLocation {
             log.debug("The server does not identify itself, so its URL identifies the database", e);
         }
         String url = String.valueOf(database.getURL());
-        return url + database.getUserName() + (url.contains(":mem:") ? ProcessHandle.current().pid() : 0);
+        return url
+                + database.getUserName()
+                + (url.contains(":mem:") ? ProcessHandle.current().pid() : 0);
     }
 
     private static List<String> values(Connection connection, String query, int column) throws SQLException {

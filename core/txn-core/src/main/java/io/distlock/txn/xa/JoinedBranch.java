@@ -43,8 +43,7 @@ final class JoinedBranch {
         this.pool = pool;
         this.borrowed = borrowed;
         this.session = session;
-        this.connection =
-                new BranchConnection(borrowed.connection(), session, any -> session.discard(), this::restore);
+        this.connection = new BranchConnection(borrowed.connection(), session, any -> session.discard(), this::restore);
     }
 
     /** Releases the connection if it fails. */
@@ -281,7 +280,9 @@ final class JoinedBranch {
                 return;
             }
             if (changes != changesBefore + ownChanges || (savepoint == null && !open.isEmpty())) {
-                doom("A local transaction of '%s' rolled back, which would also undo the work of another connection", null);
+                doom(
+                        "A local transaction of '%s' rolled back, which would also undo the work of another connection",
+                        null);
             } else if (savepoint == null) {
                 undoAll();
             } else {

@@ -155,7 +155,9 @@ final class JoinedHandle implements InvocationHandler {
 
     /** An independent transaction would wait in vain for a row that the branch has locked. */
     private @Nullable Object executeBesideBranch(Invocations.Call statement) throws Throwable {
-        if (work.branchOf(pool).filter(branch -> branch.hasWork() && !branch.isEnded()).isEmpty()) {
+        if (work.branchOf(pool)
+                .filter(branch -> branch.hasWork() && !branch.isEnded())
+                .isEmpty()) {
             return statement.run();
         }
         if (ownLockWait == null) {
@@ -318,7 +320,8 @@ final class JoinedHandle implements InvocationHandler {
 
     private void end(boolean commit) throws SQLException {
         if (autoCommit) {
-            throw new SQLException("Cannot %s when auto-commit is enabled".formatted(commit ? "commit" : "roll back"), "25P01");
+            throw new SQLException(
+                    "Cannot %s when auto-commit is enabled".formatted(commit ? "commit" : "roll back"), "25P01");
         }
         JoinedBranch.LocalTransaction ending = local;
         local = null;

@@ -162,9 +162,7 @@ public final class OutcomeMarkers {
     }
 
     private <T> T inSession(SessionQuery<T> query) throws Exception {
-        return participant
-                .sessions()
-                .inSession(session -> query.run(((XaSource.JdbcSession) session).connection()));
+        return participant.sessions().inSession(session -> query.run(((XaSource.JdbcSession) session).connection()));
     }
 
     private interface SessionQuery<T> {

@@ -1,12 +1,12 @@
 package io.distlock.txn.xa;
 
-import java.util.UUID;
-import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.engine.DatabaseWrites;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -207,7 +207,10 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
                 if (e instanceof InterruptedException) {
                     Thread.currentThread().interrupt();
                 }
-                log.warn("Cannot identify database '{}', so dependent calls to it may not be detected: {}", name, e.toString());
+                log.warn(
+                        "Cannot identify database '{}', so dependent calls to it may not be detected: {}",
+                        name,
+                        e.toString());
             }
         }
         String known = location;

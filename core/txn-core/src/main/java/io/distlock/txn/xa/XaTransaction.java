@@ -251,7 +251,8 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     public int getStatus() {
         int now = status;
         return now == Status.STATUS_ACTIVE
-                        && (isMarkedBySynchronization || transaction.rollbackCause().isPresent())
+                        && (isMarkedBySynchronization
+                                || transaction.rollbackCause().isPresent())
                 ? Status.STATUS_MARKED_ROLLBACK
                 : now;
     }

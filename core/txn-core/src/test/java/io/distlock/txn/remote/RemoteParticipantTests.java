@@ -75,7 +75,11 @@ class RemoteParticipantTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNKNOWN, DatabaseRouting.all()", "UNFINISHED, check the log of service", "PREPARED, check the log of service"})
+    @CsvSource({
+        "UNKNOWN, DatabaseRouting.all()",
+        "UNFINISHED, check the log of service",
+        "PREPARED, check the log of service"
+    })
     void pendingCommitNamesARemedy(BranchOutcome outcome, String remedy) {
         assertThatIllegalStateException()
                 .isThrownBy(() -> answering(outcome).commit(BRANCH))

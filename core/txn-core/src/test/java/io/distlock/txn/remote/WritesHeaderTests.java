@@ -25,16 +25,20 @@ class WritesHeaderTests {
     void summaryIsReadAsItWasWritten() {
         String header = WritesHeader.REQUEST.write(Clocks.KEYS, CALL, SUMMARY);
 
-        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, CALL, List.of(header))).contains(SUMMARY);
+        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, CALL, List.of(header)))
+                .contains(SUMMARY);
     }
 
     @Test
     void copiedOrChangedValueCountsAsAbsent() {
         String header = WritesHeader.REQUEST.write(Clocks.KEYS, CALL, SUMMARY);
 
-        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, call("EBESExQVFhcYGRobHB0eHw"), List.of(header))).isEmpty();
-        assertThat(WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header))).isEmpty();
-        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, CALL, List.of(header.replace("m=reject", "m=ignore")))).isEmpty();
+        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, call("EBESExQVFhcYGRobHB0eHw"), List.of(header)))
+                .isEmpty();
+        assertThat(WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)))
+                .isEmpty();
+        assertThat(WritesHeader.REQUEST.read(Clocks.KEYS, CALL, List.of(header.replace("m=reject", "m=ignore"))))
+                .isEmpty();
     }
 
     @Test
@@ -45,7 +49,8 @@ class WritesHeaderTests {
         String header = WritesHeader.RESPONSE.write(
                 Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.of("/".repeat(1000))));
 
-        Summary read = WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)).orElseThrow();
+        Summary read =
+                WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)).orElseThrow();
 
         assertThat(read.writes()).startsWith(writes.get(0)).hasSizeLessThan(writes.size());
         assertThat(read.rejection()).contains("/".repeat(341));

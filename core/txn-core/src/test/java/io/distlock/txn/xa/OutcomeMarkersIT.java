@@ -73,7 +73,8 @@ class OutcomeMarkersIT {
     void eachMarkerIsReadInTheSchemaOfItsTenant() throws Exception {
         createTable("north");
         createTable("south");
-        OutcomeMarkers markers = new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, false);
+        OutcomeMarkers markers =
+                new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, false);
 
         assertOutcomesOfBothTenants(markers);
     }
@@ -84,7 +85,8 @@ class OutcomeMarkersIT {
             script().run(connection);
         }
 
-        assertOutcomesOfBothTenants(new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, true));
+        assertOutcomesOfBothTenants(
+                new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, true));
 
         assertThat(database.rows("information_schema.tables WHERE table_name = 'distlock_txn_branch'"))
                 .isOne();
@@ -92,7 +94,8 @@ class OutcomeMarkersIT {
 
     @Test
     void missingTablesAreCreated() throws Exception {
-        assertOutcomesOfBothTenants(new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, true));
+        assertOutcomesOfBothTenants(
+                new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, true));
     }
 
     @Test
@@ -103,7 +106,12 @@ class OutcomeMarkersIT {
         insertIntoNorth("0", "forced:00000000:1.3.1", 8);
         insertIntoNorth("1", "xa:tcc", 8);
 
-        call(new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, false), "north", true).delete();
+        call(
+                        new OutcomeMarkers(
+                                database.dataSource.participant(), database.dataSource::getConnection, false),
+                        "north",
+                        true)
+                .delete();
 
         assertThat(database.rows("north.distlock_txn_branch WHERE participant = 'xa:1.1'"))
                 .isZero();
@@ -113,7 +121,10 @@ class OutcomeMarkersIT {
     @Test
     void markerThatIsMissingInAnotherDatabaseIsNoRollback() throws Exception {
         createTable("north");
-        OutcomeMarkers.Marker marker = call(new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, false), "north", true);
+        OutcomeMarkers.Marker marker = call(
+                new OutcomeMarkers(database.dataSource.participant(), database.dataSource::getConnection, false),
+                "north",
+                true);
         execute("DELETE FROM north.distlock_txn_branch");
         server.createDatabase("other");
         if (DatabaseServer.isPostgres()) {

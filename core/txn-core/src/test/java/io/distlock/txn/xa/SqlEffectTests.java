@@ -55,14 +55,16 @@ class SqlEffectTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"insert into item values (?)", " /* batch */\n UPDATE item SET free = 0", "DELETE FROM item"})
+    @ValueSource(
+            strings = {"insert into item values (?)", " /* batch */\n UPDATE item SET free = 0", "DELETE FROM item"})
     void write(String sql) {
         assertThat(SqlEffect.of(sql)).isEqualTo(SqlEffect.WRITE);
     }
 
     @Test
     void callBetweenCompleteTokensIsNeverARead() {
-        List<String> tokens = List.of("'a'", "''", "'--'", "'/*'", "\"'\"", "`\"`", "/* ' */", "-- '\n", " ", ",", "(", ")", "x", "?", "书");
+        List<String> tokens = List.of(
+                "'a'", "''", "'--'", "'/*'", "\"'\"", "`\"`", "/* ' */", "-- '\n", " ", ",", "(", ")", "x", "?", "书");
         Random random = new Random(44);
         for (int round = 0; round < 20_000; round++) {
             StringBuilder sql = new StringBuilder("SELECT ");

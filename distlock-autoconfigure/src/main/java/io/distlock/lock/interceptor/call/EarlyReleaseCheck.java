@@ -53,12 +53,13 @@ public final class EarlyReleaseCheck {
 
     void report(String name) {
         if (reported.add(name)) {
-            logger.warn(("Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can"
-                            + " read the data before this transaction commits, so updates can be lost. Acquire the lock before the"
-                            + " transaction begins, use @DistributedLock, or release the lock in"
-                            + " TransactionSynchronization.afterCompletion. Ignore this warning if the lock does not protect data that"
-                            + " this transaction writes.")
-                    .formatted(name));
+            logger.warn(
+                    ("Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can"
+                                    + " read the data before this transaction commits, so updates can be lost. Acquire the lock before the"
+                                    + " transaction begins, use @DistributedLock, or release the lock in"
+                                    + " TransactionSynchronization.afterCompletion. Ignore this warning if the lock does not protect data that"
+                                    + " this transaction writes.")
+                            .formatted(name));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.distlock.lock.interceptor.reactive;
 
-import java.util.Set;
-import java.util.List;
 import io.distlock.lock.interceptor.call.JointRelease;
+import java.util.List;
+import java.util.Set;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.transaction.reactive.TransactionContextManager;
@@ -11,8 +11,7 @@ import org.springframework.transaction.reactive.TransactionSynchronizationManage
 import reactor.core.publisher.Mono;
 
 /** The transaction in Reactor's context. Its resources carry the locks that wait for its end. */
-record SpringReactiveTransaction(TransactionContext context, TransactionLocks locks)
-        implements EnclosingTransaction {
+record SpringReactiveTransaction(TransactionContext context, TransactionLocks locks) implements EnclosingTransaction {
 
     /** Empty if there is none. */
     static Mono<EnclosingTransaction> current() {
@@ -49,7 +48,8 @@ record SpringReactiveTransaction(TransactionContext context, TransactionLocks lo
             if (registered == null || !registered.contains(first)) {
                 return; // another lock has wrapped them
             }
-            List<TransactionSynchronization> sorted = new TransactionSynchronizationManager(context).getSynchronizations();
+            List<TransactionSynchronization> sorted =
+                    new TransactionSynchronizationManager(context).getSynchronizations();
             Runnable endAll = () -> sorted.forEach(each -> {
                 if (each instanceof KeptLock kept) {
                     kept.end();
@@ -91,7 +91,8 @@ record SpringReactiveTransaction(TransactionContext context, TransactionLocks lo
     }
 
     /** A synchronization whose failure after the commit runs an action. */
-    private record Watched(TransactionSynchronization delegate, Runnable onFailure) implements TransactionSynchronization {
+    private record Watched(TransactionSynchronization delegate, Runnable onFailure)
+            implements TransactionSynchronization {
 
         @Override
         public Mono<Void> suspend() {

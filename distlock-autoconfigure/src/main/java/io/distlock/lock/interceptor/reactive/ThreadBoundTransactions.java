@@ -1,10 +1,10 @@
 package io.distlock.lock.interceptor.reactive;
 
-import io.distlock.lock.interceptor.call.LockedCall;
-import io.distlock.lock.interceptor.call.AfterTransaction;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.interceptor.call.AfterTransaction;
 import io.distlock.lock.interceptor.call.JointRelease;
+import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.spring.IsolationGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

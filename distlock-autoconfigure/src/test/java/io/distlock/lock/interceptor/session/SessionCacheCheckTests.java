@@ -122,7 +122,8 @@ class SessionCacheCheckTests {
                 .singleElement()
                 .asString()
                 .contains("Lock 'stock'", "Locked.stock", Item.class.getName())
-                .contains("open-in-view=false", "EntityManager.flush and then refresh or clear", "before the first read");
+                .contains(
+                        "open-in-view=false", "EntityManager.flush and then refresh or clear", "before the first read");
     }
 
     @Test

@@ -55,8 +55,7 @@ public final class StrictMode {
      */
     public void report(Log logger, String problem, String remedy) {
         if (enabled) {
-            throw new ConfigurationException(
-                    "%s %s (Rejected because %s.)".formatted(problem, remedy, reason), remedy);
+            throw new ConfigurationException("%s %s (Rejected because %s.)".formatted(problem, remedy, reason), remedy);
         }
         if (reported.size() >= REMEMBERED_MAX) {
             reported.clear();

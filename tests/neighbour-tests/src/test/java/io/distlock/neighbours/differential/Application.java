@@ -58,7 +58,10 @@ final class Application implements AutoCloseable {
                         "distlock.txn.services=order, stock",
                         "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more",
                         "distlock.txn.timeout=100s")
-                .properties(Stacks.USER == null ? new String[0] : new String[] {"spring.datasource.username=" + Stacks.USER})
+                .properties(
+                        Stacks.USER == null
+                                ? new String[0]
+                                : new String[] {"spring.datasource.username=" + Stacks.USER})
                 .run();
         this.sessions = sessions();
         // A manager asks for the default read-only mode only once.
@@ -87,7 +90,8 @@ final class Application implements AutoCloseable {
 
     private List<String> sessions() {
         List<String> all = new ArrayList<>();
-        routes.forEach(route -> Work.routed(route, () -> all.addAll(Databases.sessionsOf(context.getBean(DataSource.class)))));
+        routes.forEach(
+                route -> Work.routed(route, () -> all.addAll(Databases.sessionsOf(context.getBean(DataSource.class)))));
         return all;
     }
 

@@ -48,13 +48,13 @@ class DifferentialIT {
 
         @TestFactory
         Stream<DynamicTest> libraries() {
-            return compare(Stream.of(JdbcCases.withoutTransaction(), JdbcCases.metadata(), JpaCases.all(), LibraryCases.hikari()));
+            return compare(Stream.of(
+                    JdbcCases.withoutTransaction(), JdbcCases.metadata(), JpaCases.all(), LibraryCases.hikari()));
         }
 
         @TestFactory
         Stream<DynamicTest> openInView() {
-            return compare(
-                    Stream.of(JpaCases.all(), JdbcCases.propagations()), JpaCases::inView);
+            return compare(Stream.of(JpaCases.all(), JdbcCases.propagations()), JpaCases::inView);
         }
     }
 
@@ -115,7 +115,11 @@ class DifferentialIT {
         @TestFactory
         Stream<DynamicTest> secondDatabase() {
             return compare(
-                    Stream.of(JdbcCases.savepoints(), JdbcCases.settings(), JdbcCases.isolation(), JdbcCases.withoutTransaction()),
+                    Stream.of(
+                            JdbcCases.savepoints(),
+                            JdbcCases.settings(),
+                            JdbcCases.isolation(),
+                            JdbcCases.withoutTransaction()),
                     (work, code) -> Work.routed(Stacks.SECOND, code));
         }
     }
@@ -258,7 +262,8 @@ class DifferentialIT {
         }
 
         private void compareRuns(Case one, BiConsumer<Work, Runnable> around) {
-            Consumer<Work> alone = w -> around.accept(w, () -> w.attempt(() -> one.code().accept(w)));
+            Consumer<Work> alone =
+                    w -> around.accept(w, () -> w.attempt(() -> one.code().accept(w)));
             Outcome expected = plain.run(alone);
             assertThat(joined.run(alone)).as("with distlock").isEqualTo(expected);
             assertThat(joined.driverCalls()).as("driver calls").isEqualTo(plain.driverCalls());

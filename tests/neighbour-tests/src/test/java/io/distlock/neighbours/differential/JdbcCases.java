@@ -46,10 +46,12 @@ final class JdbcCases {
                     w.insert("a");
                     status.setRollbackOnly();
                 })),
-                Case.of("caught failure of a participating method", w -> w.required(() -> {
-                    w.insert("a");
-                    w.attempt(() -> w.required(w::decline));
-                })),
+                Case.of(
+                        "caught failure of a participating method",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.attempt(() -> w.required(w::decline));
+                        })),
                 Case.of("failed statement between two commits", w -> {
                     w.required(() -> w.insert("a"));
                     w.attempt(() -> w.required(() -> {
@@ -58,28 +60,34 @@ final class JdbcCases {
                     }));
                     w.required(() -> w.insert("c"));
                 }),
-                Case.of("REQUIRES_NEW outlasts a rollback", w -> w.required(() -> {
-                    w.insert("a");
-                    w.in(REQUIRES_NEW, () -> {
-                        w.synchronize("independent");
-                        w.insert("independent");
-                        w.readNames();
-                    });
-                    w.decline();
-                })),
-                Case.of("REQUIRES_NEW rolls back alone", w -> w.required(() -> {
-                    w.insert("a");
-                    w.attempt(() -> w.in(REQUIRES_NEW, () -> {
-                        w.insert("independent");
-                        w.decline();
-                    }));
-                    w.insert("b");
-                })),
-                Case.of("REQUIRED inside NOT_SUPPORTED", w -> w.required(() -> {
-                    w.insert("a");
-                    w.in(NOT_SUPPORTED, () -> w.required(() -> w.insert("independent")));
-                    w.insert("b");
-                })),
+                Case.of(
+                        "REQUIRES_NEW outlasts a rollback",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.in(REQUIRES_NEW, () -> {
+                                w.synchronize("independent");
+                                w.insert("independent");
+                                w.readNames();
+                            });
+                            w.decline();
+                        })),
+                Case.of(
+                        "REQUIRES_NEW rolls back alone",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.attempt(() -> w.in(REQUIRES_NEW, () -> {
+                                w.insert("independent");
+                                w.decline();
+                            }));
+                            w.insert("b");
+                        })),
+                Case.of(
+                        "REQUIRED inside NOT_SUPPORTED",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.in(NOT_SUPPORTED, () -> w.required(() -> w.insert("independent")));
+                            w.insert("b");
+                        })),
                 Case.of("MANDATORY", w -> {
                     w.required(() -> w.in(MANDATORY, () -> w.insert("a")));
                     w.in(MANDATORY, () -> w.insert("b"));
@@ -90,14 +98,16 @@ final class JdbcCases {
 
     static List<Case> savepoints() {
         return List.of(
-                Case.of("NESTED", w -> w.required(() -> {
-                    w.insert("a");
-                    w.attempt(() -> w.in(NESTED, () -> {
-                        w.insert("b");
-                        w.insert("a");
-                    }));
-                    w.in(NESTED, () -> w.insert("c"));
-                })),
+                Case.of(
+                        "NESTED",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.attempt(() -> w.in(NESTED, () -> {
+                                w.insert("b");
+                                w.insert("a");
+                            }));
+                            w.in(NESTED, () -> w.insert("c"));
+                        })),
                 Case.of("savepoint before the first statement", w -> w.template()
                         .executeWithoutResult(status -> {
                             Object savepoint = status.createSavepoint();
@@ -109,55 +119,69 @@ final class JdbcCases {
 
     static List<Case> settings() {
         return List.of(
-                Case.of("driver property", w -> w.required(
-                        () -> w.result(w.jdbc().queryForObject(Stacks.DRIVER_SETTING_QUERY, String.class)))),
+                Case.of(
+                        "driver property",
+                        w -> w.required(
+                                () -> w.result(w.jdbc().queryForObject(Stacks.DRIVER_SETTING_QUERY, String.class)))),
                 Case.of("expired timeout", w -> w.with(template -> template.setTimeout(0), status -> w.insert("a"))),
-                Case.of("timeout reaches the statement", w -> w.with(template -> template.setTimeout(3600), status -> {
-                    w.insert("a");
-                    w.result(w.jdbc().execute((Statement statement) -> statement.getQueryTimeout() > 3000));
-                })),
+                Case.of(
+                        "timeout reaches the statement",
+                        w -> w.with(template -> template.setTimeout(3600), status -> {
+                            w.insert("a");
+                            w.result(w.jdbc().execute((Statement statement) -> statement.getQueryTimeout() > 3000));
+                        })),
                 Case.of("read-only around a write", w -> {
                     w.with(template -> template.setReadOnly(true), status -> w.readNames());
                     w.required(() -> w.insert("a"));
                     w.with(template -> template.setReadOnly(true), status -> w.readNames());
                 }),
-                Case.of("write in a read-only transaction", w -> w.with(
-                        template -> template.setReadOnly(true), status -> w.insert("a"))));
+                Case.of(
+                        "write in a read-only transaction",
+                        w -> w.with(template -> template.setReadOnly(true), status -> w.insert("a"))));
     }
 
     /** Drivers set the level for the session, which a pooler in transaction mode does not keep. */
     static List<Case> isolation() {
         return DatabaseServer.isPostgres() && !DatabaseServer.isDefault()
                 ? List.of()
-                : List.of(Case.of("isolation level", w -> w.with(
-                        template -> template.setIsolationLevel(Connection.TRANSACTION_SERIALIZABLE), status -> {
-                            w.insert("a");
-                            w.result(w.jdbc().execute((ConnectionCallback<Integer>) connection -> connection
-                                    .unwrap(RecordingDriver.Physical.class)
-                                    .connection()
-                                    .getTransactionIsolation()));
-                        })));
+                : List.of(Case.of(
+                        "isolation level",
+                        w -> w.with(
+                                template -> template.setIsolationLevel(Connection.TRANSACTION_SERIALIZABLE), status -> {
+                                    w.insert("a");
+                                    w.result(w.jdbc().execute((ConnectionCallback<Integer>) connection -> connection
+                                            .unwrap(RecordingDriver.Physical.class)
+                                            .connection()
+                                            .getTransactionIsolation()));
+                                })));
     }
 
     static List<Case> listeners() {
         return List.of(
                 Case.of("event listeners", w -> w.required(() -> w.context().publishEvent(new Services.Written(w)))),
-                Case.of("event listeners after a rollback", w -> w.required(() -> {
-                    w.context().publishEvent(new Services.Written(w));
-                    w.decline();
-                })),
-                Case.of("failure before the commit", w -> w.required(() -> {
-                    w.synchronize("a");
-                    w.insert("by listener");
-                    w.context().publishEvent(new Services.Written(w));
-                })),
-                Case.of("REQUIRES_NEW after the commit", w -> w.required(() -> {
-                    w.insert("a");
-                    afterCommit(() -> w.in(REQUIRES_NEW, () -> {
-                        w.callback("after commit: " + w.jdbc().queryForList("SELECT name FROM note ORDER BY name"));
-                        w.insert("b");
-                    }));
-                })),
+                Case.of(
+                        "event listeners after a rollback",
+                        w -> w.required(() -> {
+                            w.context().publishEvent(new Services.Written(w));
+                            w.decline();
+                        })),
+                Case.of(
+                        "failure before the commit",
+                        w -> w.required(() -> {
+                            w.synchronize("a");
+                            w.insert("by listener");
+                            w.context().publishEvent(new Services.Written(w));
+                        })),
+                Case.of(
+                        "REQUIRES_NEW after the commit",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            afterCommit(() -> w.in(REQUIRES_NEW, () -> {
+                                w.callback("after commit: "
+                                        + w.jdbc().queryForList("SELECT name FROM note ORDER BY name"));
+                                w.insert("b");
+                            }));
+                        })),
                 Case.of("callbacks of two transactions", w -> {
                             w.required(() -> w.synchronize("a"));
                             w.required(() -> w.synchronize("b"));
@@ -170,43 +194,53 @@ final class JdbcCases {
                                 "b after commit",
                                 "a committed",
                                 "b committed")),
-                Case.of("failure after the commit", w -> w.required(() -> {
-                            w.insert("a");
-                            afterCommit(w::decline);
-                        }))
+                Case.of(
+                                "failure after the commit",
+                                w -> w.required(() -> {
+                                    w.insert("a");
+                                    afterCommit(w::decline);
+                                }))
                         // For the same reason, their exceptions come from the distributed method.
                         .differs(plain -> plain.withResults("distributed: Declined")));
     }
 
     static List<Case> clients() {
         return List.of(
-                Case.of("JdbcClient", w -> w.required(() -> {
-                    JdbcClient client = w.bean(JdbcClient.class);
-                    w.result(client.sql("UPDATE note SET body = :body WHERE name = 'seed'")
-                            .param("body", "changed")
-                            .update());
-                    w.result(client.sql("SELECT body FROM note WHERE name = 'seed' FOR UPDATE")
-                            .query(String.class)
-                            .single());
-                })),
-                Case.of("batch update", w -> w.required(() -> w.jdbc()
-                        .batchUpdate(
-                                "INSERT INTO note (name, body) VALUES (?, 'new')",
-                                List.of(new Object[] {"a"}, new Object[] {"b"})))),
-                Case.of("SimpleJdbcInsert", w -> w.required(() -> new SimpleJdbcInsert(w.jdbc())
-                        .withTableName("note")
-                        .execute(Map.of("name", "a", "body", "new")))),
-                Case.of("plain JDBC transactions", w -> w.connection(connection -> {
-                    connection.setAutoCommit(false);
-                    try (Statement statement = connection.createStatement()) {
-                        statement.executeUpdate("INSERT INTO note VALUES ('a', 'new')");
-                        connection.commit();
-                        statement.executeUpdate("INSERT INTO note VALUES ('b', 'new')");
-                        connection.rollback();
-                        statement.executeUpdate("INSERT INTO note VALUES ('c', 'new')");
-                        connection.commit();
-                    }
-                })),
+                Case.of(
+                        "JdbcClient",
+                        w -> w.required(() -> {
+                            JdbcClient client = w.bean(JdbcClient.class);
+                            w.result(client.sql("UPDATE note SET body = :body WHERE name = 'seed'")
+                                    .param("body", "changed")
+                                    .update());
+                            w.result(client.sql("SELECT body FROM note WHERE name = 'seed' FOR UPDATE")
+                                    .query(String.class)
+                                    .single());
+                        })),
+                Case.of(
+                        "batch update",
+                        w -> w.required(() -> w.jdbc()
+                                .batchUpdate(
+                                        "INSERT INTO note (name, body) VALUES (?, 'new')",
+                                        List.of(new Object[] {"a"}, new Object[] {"b"})))),
+                Case.of(
+                        "SimpleJdbcInsert",
+                        w -> w.required(() -> new SimpleJdbcInsert(w.jdbc())
+                                .withTableName("note")
+                                .execute(Map.of("name", "a", "body", "new")))),
+                Case.of(
+                        "plain JDBC transactions",
+                        w -> w.connection(connection -> {
+                            connection.setAutoCommit(false);
+                            try (Statement statement = connection.createStatement()) {
+                                statement.executeUpdate("INSERT INTO note VALUES ('a', 'new')");
+                                connection.commit();
+                                statement.executeUpdate("INSERT INTO note VALUES ('b', 'new')");
+                                connection.rollback();
+                                statement.executeUpdate("INSERT INTO note VALUES ('c', 'new')");
+                                connection.commit();
+                            }
+                        })),
                 Case.of("connection that is closed through its result set", w -> {
                     w.required(() -> w.insert("a"));
                     w.connection(connection -> {
@@ -217,26 +251,31 @@ final class JdbcCases {
                     });
                     w.required(() -> w.insert("b"));
                 }),
-                Case.of("statement that is created before another connection writes", w -> w.connection(connection -> {
-                    connection.setAutoCommit(true);
-                    try (Statement statement = connection.createStatement()) {
-                        statement.addBatch("INSERT INTO note VALUES ('a', 'new')");
-                        w.required(() -> w.insert("b"));
-                        statement.executeBatch();
-                    }
-                })),
-                Case.of("query that is reused after a write", w -> w.connection(connection -> {
-                    connection.setAutoCommit(true);
-                    try (PreparedStatement query = connection.prepareStatement("SELECT count(*) FROM note WHERE body = ?")) {
-                        query.setString(1, "new");
-                        for (String name : List.of("a", "b")) {
-                            w.required(() -> w.insert(name));
-                            try (ResultSet row = query.executeQuery()) {
-                                w.result(row.next() ? row.getInt(1) : -1);
+                Case.of(
+                        "statement that is created before another connection writes",
+                        w -> w.connection(connection -> {
+                            connection.setAutoCommit(true);
+                            try (Statement statement = connection.createStatement()) {
+                                statement.addBatch("INSERT INTO note VALUES ('a', 'new')");
+                                w.required(() -> w.insert("b"));
+                                statement.executeBatch();
                             }
-                        }
-                    }
-                })));
+                        })),
+                Case.of(
+                        "query that is reused after a write",
+                        w -> w.connection(connection -> {
+                            connection.setAutoCommit(true);
+                            try (PreparedStatement query =
+                                    connection.prepareStatement("SELECT count(*) FROM note WHERE body = ?")) {
+                                query.setString(1, "new");
+                                for (String name : List.of("a", "b")) {
+                                    w.required(() -> w.insert(name));
+                                    try (ResultSet row = query.executeQuery()) {
+                                        w.result(row.next() ? row.getInt(1) : -1);
+                                    }
+                                }
+                            }
+                        })));
     }
 
     /** These need a pool with auto-commit. */
@@ -253,11 +292,13 @@ final class JdbcCases {
                     w.in(SUPPORTS, () -> w.insert("a"));
                     w.in(NEVER, () -> w.insert("b"));
                 }),
-                Case.of("NOT_SUPPORTED", w -> w.required(() -> {
-                    w.insert("a");
-                    w.in(NOT_SUPPORTED, () -> w.insert("independent"));
-                    w.decline();
-                })),
+                Case.of(
+                        "NOT_SUPPORTED",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            w.in(NOT_SUPPORTED, () -> w.insert("independent"));
+                            w.decline();
+                        })),
                 Case.of("NOT_SUPPORTED between auto-committed statements", w -> {
                     w.insert("a");
                     w.in(NOT_SUPPORTED, () -> w.insert("independent"));
@@ -274,10 +315,12 @@ final class JdbcCases {
                             w.insert("a");
                             w.attempt(() -> w.insert("seed"));
                         })
-                        // PostgreSQL aborts the branch, and a savepoint for each statement would double the round trips.
+                        // PostgreSQL aborts the branch, and a savepoint for each statement would double the round
+                        // trips.
                         .differs(plain -> DatabaseServer.isPostgres()
                                 ? plain.withRows()
-                                        .withResults("DuplicateKeyException", "distributed: UnexpectedRollbackException")
+                                        .withResults(
+                                                "DuplicateKeyException", "distributed: UnexpectedRollbackException")
                                 : plain));
     }
 
@@ -304,19 +347,25 @@ final class JdbcCases {
                 }),
                 Case.of("rollback in one of two databases", w -> {
                     w.required(() -> w.insert("a"));
-                    Work.routed(Stacks.SECOND, () -> w.required(() -> {
-                        w.insert("b");
-                        w.decline();
-                    }));
+                    Work.routed(
+                            Stacks.SECOND,
+                            () -> w.required(() -> {
+                                w.insert("b");
+                                w.decline();
+                            }));
                 }),
-                Case.of("route chosen inside a transaction", w -> w.required(() -> {
-                    Work.routed(Stacks.SECOND, () -> w.insert("a"));
-                    w.insert("b");
-                })),
-                Case.of("REQUIRES_NEW in another database", w -> w.required(() -> {
-                    w.insert("a");
-                    Work.routed(Stacks.SECOND, () -> w.in(REQUIRES_NEW, () -> w.insert("independent")));
-                })));
+                Case.of(
+                        "route chosen inside a transaction",
+                        w -> w.required(() -> {
+                            Work.routed(Stacks.SECOND, () -> w.insert("a"));
+                            w.insert("b");
+                        })),
+                Case.of(
+                        "REQUIRES_NEW in another database",
+                        w -> w.required(() -> {
+                            w.insert("a");
+                            Work.routed(Stacks.SECOND, () -> w.in(REQUIRES_NEW, () -> w.insert("independent")));
+                        })));
     }
 
     private static void afterCommit(Runnable code) {

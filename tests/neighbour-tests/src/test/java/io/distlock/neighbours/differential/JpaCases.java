@@ -18,12 +18,14 @@ final class JpaCases {
 
     static List<Case> all() {
         return List.of(
-                Case.of("JPA and JDBC in one transaction", w -> w.required(() -> {
-                    entities(w).persist(new Note("a"));
-                    entities(w).flush();
-                    w.readNames();
-                    seed(w).body = "changed";
-                })),
+                Case.of(
+                        "JPA and JDBC in one transaction",
+                        w -> w.required(() -> {
+                            entities(w).persist(new Note("a"));
+                            entities(w).flush();
+                            w.readNames();
+                            seed(w).body = "changed";
+                        })),
                 Case.of("JPA flush fails at the commit", w -> {
                     w.required(() -> entities(w).persist(new Note("a")));
                     w.attempt(() -> w.required(() -> {
@@ -32,27 +34,36 @@ final class JpaCases {
                     }));
                     w.required(() -> entities(w).persist(new Note("c")));
                 }),
-                Case.of("JPA explicit flush fails", w -> w.required(() -> {
-                    entities(w).persist(new Note("seed"));
-                    entities(w).flush();
-                })),
-                Case.of("JPA row has vanished", w -> w.required(() -> {
-                    seed(w).body = "changed";
-                    w.jdbc().update("DELETE FROM note WHERE name = 'seed'");
-                })),
-                Case.of("JPA pessimistic lock", w -> w.required(
-                        () -> entities(w).find(Note.class, "seed", LockModeType.PESSIMISTIC_WRITE).body = "changed")),
-                Case.of("JPA read-only does not flush", w -> w.with(
-                        template -> template.setReadOnly(true), status -> seed(w).body = "changed")),
+                Case.of(
+                        "JPA explicit flush fails",
+                        w -> w.required(() -> {
+                            entities(w).persist(new Note("seed"));
+                            entities(w).flush();
+                        })),
+                Case.of(
+                        "JPA row has vanished",
+                        w -> w.required(() -> {
+                            seed(w).body = "changed";
+                            w.jdbc().update("DELETE FROM note WHERE name = 'seed'");
+                        })),
+                Case.of(
+                        "JPA pessimistic lock",
+                        w -> w.required(() ->
+                                entities(w).find(Note.class, "seed", LockModeType.PESSIMISTIC_WRITE).body = "changed")),
+                Case.of(
+                        "JPA read-only does not flush",
+                        w -> w.with(template -> template.setReadOnly(true), status -> seed(w).body = "changed")),
                 Case.of("JPA entity of an earlier transaction", w -> {
                     Note note = w.template().execute(status -> seed(w));
                     note.body = "changed";
                     w.required(() -> w.result(seed(w).body));
                 }),
-                Case.of("JPA REQUIRES_NEW", w -> w.required(() -> {
-                    entities(w).persist(new Note("a"));
-                    w.in(Propagation.REQUIRES_NEW, () -> entities(w).persist(new Note("independent")));
-                })),
+                Case.of(
+                        "JPA REQUIRES_NEW",
+                        w -> w.required(() -> {
+                            entities(w).persist(new Note("a"));
+                            w.in(Propagation.REQUIRES_NEW, () -> entities(w).persist(new Note("independent")));
+                        })),
                 Case.of("JPA read before a transaction", w -> {
                     w.result(seed(w).body);
                     w.required(() -> seed(w).body = "changed");

@@ -11,11 +11,11 @@ import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.job.Job;
 import org.springframework.batch.core.job.builder.JobBuilder;
 import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.launch.support.TaskExecutorJobOperator;
-import org.springframework.batch.core.configuration.support.MapJobRegistry;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
 import org.springframework.batch.core.step.builder.StepBuilder;
@@ -40,13 +40,15 @@ final class LibraryCases {
 
     static List<Case> myBatis() {
         return List.of(
-                Case.of("MyBatis caches within a transaction", w -> w.required(() -> {
-                    Notes notes = notes(w, ExecutorType.SIMPLE);
-                    notes.insert("a");
-                    w.result(notes.count());
-                    w.insert("b");
-                    w.result(notes.count());
-                })),
+                Case.of(
+                        "MyBatis caches within a transaction",
+                        w -> w.required(() -> {
+                            Notes notes = notes(w, ExecutorType.SIMPLE);
+                            notes.insert("a");
+                            w.result(notes.count());
+                            w.insert("b");
+                            w.result(notes.count());
+                        })),
                 Case.of("MyBatis batch fails at the commit", w -> {
                     w.required(() -> notes(w, ExecutorType.BATCH).insert("a"));
                     w.required(() -> {
@@ -69,16 +71,22 @@ final class LibraryCases {
     }
 
     static List<Case> hikari() {
-        return List.of(Case.of("pool type, metrics and health", w -> w.required(() -> {
-            w.insert("a");
-            w.result(w.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections() > 0);
-            MeterRegistry meters = w.bean(MeterRegistry.class);
-            w.result(meters.get("jdbc.connections.max").gauge().value());
-            w.result(meters.get("hikaricp.connections.max").tag("pool", "application").gauge().value());
-            w.result(w.context()
-                    .getBean("dbHealthContributor", HealthIndicator.class)
-                    .health());
-        })));
+        return List.of(Case.of(
+                "pool type, metrics and health",
+                w -> w.required(() -> {
+                    w.insert("a");
+                    w.result(
+                            w.bean(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections() > 0);
+                    MeterRegistry meters = w.bean(MeterRegistry.class);
+                    w.result(meters.get("jdbc.connections.max").gauge().value());
+                    w.result(meters.get("hikaricp.connections.max")
+                            .tag("pool", "application")
+                            .gauge()
+                            .value());
+                    w.result(w.context()
+                            .getBean("dbHealthContributor", HealthIndicator.class)
+                            .health());
+                })));
     }
 
     static List<Case> druid() {
@@ -98,12 +106,12 @@ final class LibraryCases {
 
     static List<Case> batch() {
         return List.of(Case.of("Spring Batch job whose second chunk fails", w -> {
-            try {
-                runJob(w);
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
-            }
-        })
+                    try {
+                        runJob(w);
+                    } catch (Exception e) {
+                        throw new IllegalStateException(e);
+                    }
+                })
                 // Spring Batch refuses to start a job inside any transaction.
                 .differs(plain -> plain.withRows().withResults("IllegalStateException")));
     }

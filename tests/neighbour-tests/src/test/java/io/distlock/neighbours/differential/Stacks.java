@@ -121,8 +121,8 @@ final class Stacks {
 
         @Bean
         DataSource dataSource(Urls urls) {
-            DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of(
-                    () -> Map.of(MAIN, item(MAIN, urls.main()), SECOND, item(SECOND, urls.second()))));
+            DynamicRoutingDataSource router = new DynamicRoutingDataSource(
+                    List.of(() -> Map.of(MAIN, item(MAIN, urls.main()), SECOND, item(SECOND, urls.second()))));
             router.setPrimary(MAIN);
             return router;
         }

@@ -53,10 +53,11 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<TransactionExecutionListener> listeners,
             ObjectProvider<JoinedConnections.Factory> connections,
             Environment environment) {
-        DistributedTransactionManager manager =
-                new DistributedTransactionManager(engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
+        DistributedTransactionManager manager = new DistributedTransactionManager(
+                engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
         listeners.orderedStream().forEach(manager::addListener);
-        manager.setJta(BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false));
+        manager.setJta(
+                BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false));
         return new SpringTransactionCoordinator(engines, manager);
     }
 
@@ -100,7 +101,8 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<DecisionCarrier> carriers,
             ObjectProvider<DistributedTransactionProperties> properties) {
         boolean enabled =
-                BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true) && !ServiceList.joinConnections(environment);
+                BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true)
+                        && !ServiceList.joinConnections(environment);
         Set<String> excluded = Binder.get(environment)
                 .bind("distlock.txn.local.excluded-managers", Bindable.setOf(String.class))
                 .orElse(Set.of());

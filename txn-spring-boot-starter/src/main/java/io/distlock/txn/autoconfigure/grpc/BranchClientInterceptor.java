@@ -22,7 +22,8 @@ record BranchClientInterceptor(String service, ServiceBranches branches) impleme
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         OutgoingBranch branch = GrpcProtocol.isCommand(method)
                 ? null
-                : branches.open(service, method.getFullMethodName(), method.isSafe()).orElse(null);
+                : branches.open(service, method.getFullMethodName(), method.isSafe())
+                        .orElse(null);
         if (branch == null) {
             return next.newCall(method, options);
         }
@@ -71,7 +72,11 @@ record BranchClientInterceptor(String service, ServiceBranches branches) impleme
             if (votes.isEmpty() && !status.isOk()) {
                 branch.failed(status.asException());
             } else {
-                branch.responded(status.isOk(), status.getCode().name(), votes, GrpcProtocol.values(trailers, GrpcProtocol.WRITES));
+                branch.responded(
+                        status.isOk(),
+                        status.getCode().name(),
+                        votes,
+                        GrpcProtocol.values(trailers, GrpcProtocol.WRITES));
             }
         }
     }

@@ -21,7 +21,8 @@ final class GrpcProtocol {
     static final Metadata.Key<String> VOTE =
             Metadata.Key.of("distlock-grpc-branches", Metadata.ASCII_STRING_MARSHALLER);
 
-    static final Metadata.Key<String> WRITES = Metadata.Key.of("distlock-grpc-writes", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> WRITES =
+            Metadata.Key.of("distlock-grpc-writes", Metadata.ASCII_STRING_MARSHALLER);
 
     static final String SERVICE = "distlock.txn.Branches";
 

@@ -1,8 +1,7 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.autoconfigure.OutsideText;
-import java.util.Optional;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.RemoteCallException;
@@ -10,6 +9,7 @@ import io.distlock.txn.transport.OutgoingBranch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -35,11 +35,7 @@ public final class BranchCall implements OutgoingBranch {
     record Request(String description, OutgoingCall call, Optional<String> writes) {}
 
     BranchCall(
-            HttpTarget target,
-            Transaction transaction,
-            Request request,
-            CallGuard.Permit permit,
-            Consumer<End> onEnd) {
+            HttpTarget target, Transaction transaction, Request request, CallGuard.Permit permit, Consumer<End> onEnd) {
         this.target = target;
         this.transaction = transaction;
         this.request = request;
@@ -129,8 +125,8 @@ public final class BranchCall implements OutgoingBranch {
     public void failed(Throwable cause) {
         if (ended.compareAndSet(false, true)) {
             permit.failed(cause);
-            RemoteCallException failure = new RemoteCallException(
-                    "Service '%s' did not respond for branch %s (%s): %s".formatted(target.name(), call.branch(), describeRequest(), cause));
+            RemoteCallException failure = new RemoteCallException("Service '%s' did not respond for branch %s (%s): %s"
+                    .formatted(target.name(), call.branch(), describeRequest(), cause));
             failure.initCause(cause);
             call.failed(failure);
             onEnd.accept(End.FAILED);
@@ -142,8 +138,8 @@ public final class BranchCall implements OutgoingBranch {
     }
 
     private void fail(List<String> answers, String what) {
-        RemoteCallException failure =
-                new RemoteCallException("Service '%s' %s; branch %s (%s)".formatted(target.name(), what, call.branch(), describeRequest()));
+        RemoteCallException failure = new RemoteCallException(
+                "Service '%s' %s; branch %s (%s)".formatted(target.name(), what, call.branch(), describeRequest()));
         if (answers.isEmpty()) {
             call.failed(failure);
         } else {

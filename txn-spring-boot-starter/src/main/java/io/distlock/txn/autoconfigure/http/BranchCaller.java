@@ -160,7 +160,8 @@ public final class BranchCaller {
         if (route.isEmpty()) {
             own.or(this::currentOrCarried).ifPresent(transaction -> reportEscape(request, transaction));
         }
-        return route.flatMap(found -> open(found.target(), request.description(), own, found.optInClient(), request.isSafe()));
+        return route.flatMap(
+                found -> open(found.target(), request.description(), own, found.optInClient(), request.isSafe()));
     }
 
     /** Asks the registry only about a request that would otherwise be reported as escaping. */

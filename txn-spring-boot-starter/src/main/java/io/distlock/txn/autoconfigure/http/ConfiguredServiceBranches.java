@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
 import io.distlock.txn.remote.RemoteBranches.ServeResult;
 import io.distlock.txn.remote.RemoteCallException;

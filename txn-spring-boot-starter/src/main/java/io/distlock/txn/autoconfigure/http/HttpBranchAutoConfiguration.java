@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
@@ -10,6 +9,7 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.incoming.BranchWatcher;
 import io.distlock.txn.autoconfigure.incoming.CallSupport;
 import io.distlock.txn.autoconfigure.incoming.CallWarnings;
+import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
@@ -50,7 +50,8 @@ import org.springframework.util.function.SingletonSupplier;
 public final class HttpBranchAutoConfiguration {
 
     @Bean
-    HttpBranchSettings httpBranchSettings(HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
+    HttpBranchSettings httpBranchSettings(
+            HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
         return HttpBranchSettings.of(properties.including(common), environment.getProperty("spring.application.name"));
     }
 
@@ -129,7 +130,8 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
-    PropagationPolicy httpBranchPropagationPolicy(HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
+    PropagationPolicy httpBranchPropagationPolicy(
+            HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
         return new PropagationPolicy(properties.including(common), ServiceList.atomicity(environment));
     }
 

@@ -13,6 +13,7 @@ final class OnRemoteBranchesCondition extends SpringBootCondition {
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         return ServiceList.areReachable(context.getEnvironment())
                 ? ConditionOutcome.match("remote branches are enabled")
-                : ConditionOutcome.noMatch("distlock.txn.http.enabled is false, or neither it nor distlock.txn.services is set");
+                : ConditionOutcome.noMatch(
+                        "distlock.txn.http.enabled is false, or neither it nor distlock.txn.services is set");
     }
 }

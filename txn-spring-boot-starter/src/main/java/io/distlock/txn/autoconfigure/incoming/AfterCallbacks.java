@@ -33,13 +33,15 @@ final class AfterCallbacks {
     /** The first synchronization of this thread that distinguishes a commit from a rollback. */
     static Optional<TransactionSynchronization> firstNeedingOutcome() {
         return TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(synchronization -> !(synchronization instanceof IsolationGuard) && Synchronizations.followsOutcome(synchronization))
+                .filter(synchronization -> !(synchronization instanceof IsolationGuard)
+                        && Synchronizations.followsOutcome(synchronization))
                 .findFirst();
     }
 
     /** Takes the matching synchronizations away from this thread's transaction, which Spring then completes without them. */
     static AfterCallbacks detach(Predicate<TransactionSynchronization> filter) {
-        AfterCallbacks detached = new AfterCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
+        AfterCallbacks detached =
+                new AfterCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
         detached.synchronizations.forEach(Synchronizations::leaveThread);
         return detached;
     }

@@ -47,8 +47,7 @@ final class CallCompletion implements EarlierCalls {
     private @Nullable AfterCallbacks callbacks;
 
     /** To be created on the thread of the call, before its transaction begins. */
-    CallCompletion(
-            SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa, StrictMode strict) {
+    CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa, StrictMode strict) {
         this.call = call;
         this.participants = participants;
         this.xa = xa;

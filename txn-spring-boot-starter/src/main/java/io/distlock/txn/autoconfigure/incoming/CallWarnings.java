@@ -51,7 +51,8 @@ public final class CallWarnings {
     void checkCallbacks() {
         if (hasRouter.getAsBoolean()
                 && TransactionSynchronizationManager.getSynchronizations().stream()
-                        .map(SynchronizationKind::of).anyMatch(SynchronizationKind::runsApplicationCode)) {
+                        .map(SynchronizationKind::of)
+                        .anyMatch(SynchronizationKind::runsApplicationCode)) {
             lenient.report(
                     logger,
                     "An incoming call has transaction callbacks, and the application has a routing DataSource. They run after the handler has"

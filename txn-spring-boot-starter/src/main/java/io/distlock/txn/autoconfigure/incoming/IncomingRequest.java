@@ -17,7 +17,8 @@ public record IncomingRequest(String description, Supplier<String> handler, List
     private static final int HANDLER_LENGTH_MAX = 200;
 
     /** Identifies the handler by the pattern of its mapping, so that path variables make no difference. */
-    public static IncomingRequest http(String method, String path, Supplier<@Nullable Object> pattern, List<String> writes) {
+    public static IncomingRequest http(
+            String method, String path, Supplier<@Nullable Object> pattern, List<String> writes) {
         return new IncomingRequest(
                 method + " " + path,
                 () -> {

@@ -1,12 +1,10 @@
 package io.distlock.txn.autoconfigure.incoming;
 
-import io.distlock.txn.Printable;
-import org.slf4j.event.Level;
-import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
+import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
@@ -20,6 +18,7 @@ import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.remote.RemoteBranch;
@@ -33,6 +32,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -67,7 +67,8 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         this.knowsEarlierWrites = branch.checkWrites(support.dependentCalls(), request.writes(), request.handler());
         this.delegate = branch.subordinate();
         this.support = support;
-        this.callbacks = new CallCompletion(delegate, engine.calls(), support.xa().get(), support.strict());
+        this.callbacks =
+                new CallCompletion(delegate, engine.calls(), support.xa().get(), support.strict());
         this.methods = new OutermostMethod(this, support.warnings());
     }
 
@@ -102,7 +103,8 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     private Optional<Throwable> handle(IncomingBranches.Work work) {
         Future<?> deadline = limit(remaining(), "The incoming call");
-        try (Scope alone = JoinedConnections.current().map(JoinedConnections::enterHandler).orElse(() -> {})) {
+        try (Scope alone =
+                JoinedConnections.current().map(JoinedConnections::enterHandler).orElse(() -> {})) {
             TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
             support.watcher().requireCapacity();
             int status = work.run();
@@ -162,10 +164,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     @Override
     public Future<?> limit(Duration timeout, String method) {
-        return support.watcher().schedule(
-                () -> delegate.timeOut(new TransactionTimedOutException(
-                        "%s exceeded its timeout of %d ms".formatted(method, timeout.toMillis()))),
-                timeout);
+        return support.watcher()
+                .schedule(
+                        () -> delegate.timeOut(new TransactionTimedOutException(
+                                "%s exceeded its timeout of %d ms".formatted(method, timeout.toMillis()))),
+                        timeout);
     }
 
     @Override

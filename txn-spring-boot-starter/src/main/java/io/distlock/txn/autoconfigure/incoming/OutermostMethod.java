@@ -70,9 +70,11 @@ final class OutermostMethod implements CalledMethods {
         } finally {
             leave(ending);
         }
-        call.rollbackCause().filter(TransactionTimedOutException.class::isInstance).ifPresent(cause -> {
-            throw new UnexpectedRollbackException(String.valueOf(cause.getMessage()), cause);
-        });
+        call.rollbackCause()
+                .filter(TransactionTimedOutException.class::isInstance)
+                .ifPresent(cause -> {
+                    throw new UnexpectedRollbackException(String.valueOf(cause.getMessage()), cause);
+                });
     }
 
     @Override

@@ -114,8 +114,7 @@ public final class PersistenceContexts {
     }
 
     private static Stream<EntityManager> managerOf(TransactionSynchronization synchronization) {
-        return managerIn(
-                (EntityManagerHolder) SpringInternals.holderOf(synchronization));
+        return managerIn((EntityManagerHolder) SpringInternals.holderOf(synchronization));
     }
 
     /** A holder has no {@code EntityManager} once Spring has released it, and offers no public way to ask. */

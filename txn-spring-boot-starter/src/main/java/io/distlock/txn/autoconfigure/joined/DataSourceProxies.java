@@ -27,7 +27,8 @@ final class DataSourceProxies {
     private DataSourceProxies() {}
 
     /** @param database null for a router */
-    static DataSource create(DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
+    static DataSource create(
+            DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
         ProxyFactory factory = new ProxyFactory(target);
         factory.addInterface(TransparentDataSource.class);
         int modifiers = target.getClass().getModifiers();
@@ -64,7 +65,11 @@ final class DataSourceProxies {
     }
 
     private static @Nullable Object invoke(
-            MethodInvocation invocation, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) throws Throwable {
+            MethodInvocation invocation,
+            @Nullable JoinedDatabase database,
+            JoinedWarnings warnings,
+            Connections connections)
+            throws Throwable {
         String method = invocation.getMethod().getName();
         @Nullable Object[] arguments = invocation.getArguments();
         if (!method.equals("getConnection")) {

@@ -71,7 +71,8 @@ final class DeferredCallbacks {
     void registerDeferred() {
         List<TransactionSynchronization> waiting = List.copyOf(deferred);
         deferred.clear();
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) { // Spring has given up, so this is a rollback
+        if (!TransactionSynchronizationManager
+                .isSynchronizationActive()) { // Spring has given up, so this is a rollback
             TransactionSynchronizationUtils.invokeAfterCompletion(
                     new ArrayList<>(waiting), TransactionSynchronization.STATUS_ROLLED_BACK);
         } else if (!waiting.isEmpty()) {

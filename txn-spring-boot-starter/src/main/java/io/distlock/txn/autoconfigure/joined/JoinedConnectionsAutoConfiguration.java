@@ -99,7 +99,8 @@ public final class JoinedConnectionsAutoConfiguration {
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
             return ServiceList.joinConnections(context.getEnvironment())
                     ? ConditionOutcome.match("distlock.txn.services is set")
-                    : ConditionOutcome.noMatch("distlock.txn.services is not set, JTA is enabled, or local work is disabled");
+                    : ConditionOutcome.noMatch(
+                            "distlock.txn.services is not set, JTA is enabled, or local work is disabled");
         }
     }
 }

@@ -48,7 +48,12 @@ import org.springframework.util.function.SingletonSupplier;
  * returns the pool's own connections. Thread-safe.
  */
 final class JoinedDataSources
-        implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, EnvironmentAware, SmartInitializingSingleton, DisposableBean {
+        implements BeanPostProcessor,
+                PriorityOrdered,
+                BeanFactoryAware,
+                EnvironmentAware,
+                SmartInitializingSingleton,
+                DisposableBean {
 
     private final JoinedWarnings warnings = new JoinedWarnings(new StrictMode(false));
     private final List<JoinedDatabase> databases = new CopyOnWriteArrayList<>();
@@ -56,7 +61,8 @@ final class JoinedDataSources
     /** What replaces each data source that was seen, so that a pool behind several routers has one participant. */
     private final Map<DataSource, DataSource> replacements = Collections.synchronizedMap(new IdentityHashMap<>());
 
-    private final Set<DataSource> exempt = Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final Set<DataSource> exempt =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
     private final SingletonSupplier<XaProperties> properties = SingletonSupplier.of(this::bindProperties);
     private final SingletonSupplier<XaResources> resources = SingletonSupplier.of(this::createResources);
 
@@ -110,7 +116,8 @@ final class JoinedDataSources
     /** Whether the work of a transaction manager with this data source is meant to stay outside distributed transactions. */
     boolean isExempt(DataSource dataSource) {
         return properties.obtain().nonXaDataSources().stream()
-                .anyMatch(name -> beans().containsBean(name) && beans().getBean(name).equals(dataSource));
+                .anyMatch(name ->
+                        beans().containsBean(name) && beans().getBean(name).equals(dataSource));
     }
 
     /** Prefers a database in which this thread's call has written, because its marker then needs no further branch. */
@@ -126,8 +133,9 @@ final class JoinedDataSources
     }
 
     private boolean isPrimary(JoinedDatabase database) {
-        DataSource primary =
-                databases.size() == 1 ? null : beans().getBeanProvider(DataSource.class).getIfUnique();
+        DataSource primary = databases.size() == 1
+                ? null
+                : beans().getBeanProvider(DataSource.class).getIfUnique();
         return primary != null && database.isBehind(primary);
     }
 
@@ -150,14 +158,16 @@ final class JoinedDataSources
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
             targetsOf(dataSource).forEach((key, target) -> join(target, name + "." + key));
-            return DataSourceProxies.create(dataSource, null, warnings, transaction -> connectThrough(dataSource, name));
+            return DataSourceProxies.create(
+                    dataSource, null, warnings, transaction -> connectThrough(dataSource, name));
         }
         if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {
             return dataSource;
         }
         JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
         databases.add(database);
-        return DataSourceProxies.create(dataSource, database, warnings, transaction -> transaction.getConnection(database));
+        return DataSourceProxies.create(
+                dataSource, database, warnings, transaction -> transaction.getConnection(database));
     }
 
     /** Recovery has to know every database from the start, so a later target cannot join. */

@@ -75,7 +75,9 @@ final class JoinedDatabase implements AutoCloseable {
 
     /** The log, if a local transaction of this pool can record its decisions. */
     Optional<JdbcDecisionLog> carrierOf(DecisionLog log) {
-        return carriesDecisions && log instanceof JdbcDecisionLog jdbc && fronts.stream().anyMatch(jdbc::livesIn)
+        return carriesDecisions
+                        && log instanceof JdbcDecisionLog jdbc
+                        && fronts.stream().anyMatch(jdbc::livesIn)
                 ? Optional.of(jdbc)
                 : Optional.empty();
     }

@@ -65,7 +65,9 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
             return bean;
         }
         boolean joins = !excluded.contains(name)
-                && !Objects.requireNonNull(beans).getBean(JoinedDataSources.class).isExempt(dataSource.get());
+                && !Objects.requireNonNull(beans)
+                        .getBean(JoinedDataSources.class)
+                        .isExempt(dataSource.get());
         PlatformTransactionManager observed = ManagerSubclass.copyOf(manager, name, joins);
         managers.add(observed);
         return observed;

@@ -70,7 +70,8 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
 
     /** Costs one thread-local read if there is none. */
     static Optional<JoinedTransaction> current() {
-        return Optional.ofNullable((JoinedTransaction) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+        return Optional.ofNullable(
+                (JoinedTransaction) TransactionSynchronizationManager.getResource(DeferredCommit.class));
     }
 
     JoinedWork work() {
@@ -148,7 +149,9 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
 
     @Override
     public void independentWorkTimedOut(JoinedPool pool) {
-        setup.warnings().blockedByOwnBranch(currentMethod(), transaction, pool.participant().name());
+        setup.warnings()
+                .blockedByOwnBranch(
+                        currentMethod(), transaction, pool.participant().name());
     }
 
     // -- for locks
@@ -249,7 +252,8 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     }
 
     private static String currentMethod() {
-        return Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionName(), "A local transaction");
+        return Objects.requireNonNullElse(
+                TransactionSynchronizationManager.getCurrentTransactionName(), "A local transaction");
     }
 
     private boolean acceptsWork() {

@@ -36,7 +36,9 @@ final class JoinedWarnings {
                                 + " work in '%s' has not committed yet.")
                         .formatted(
                                 method,
-                                transaction instanceof IncomingCall ? "an incoming call" : transaction.options().name(),
+                                transaction instanceof IncomingCall
+                                        ? "an incoming call"
+                                        : transaction.options().name(),
                                 database),
                 "Use propagation REQUIRED if it changes the same rows.");
     }

@@ -49,7 +49,8 @@ final class JpaWork {
 
     /** A second-level cache is updated by the local commit, so it is cleared if the distributed transaction does not commit. */
     static Optional<TransactionSynchronization> cacheEviction(Object manager) {
-        EntityManagerFactory factory = manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null;
+        EntityManagerFactory factory =
+                manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null;
         return factory != null && (!HAS_HIBERNATE || OfHibernate.mayCache(factory))
                 ? Optional.of(new CacheEviction(factory))
                 : Optional.empty();
@@ -63,8 +64,12 @@ final class JpaWork {
             }
             local.commit();
         } catch (RuntimeException e) {
-            RuntimeException cause = e instanceof jakarta.persistence.RollbackException && e.getCause() instanceof RuntimeException inner ? inner : e;
-            DataAccessException translated = manager.getEntityManagerFactory() instanceof EntityManagerFactoryInfo info && info.getJpaDialect() != null
+            RuntimeException cause =
+                    e instanceof jakarta.persistence.RollbackException && e.getCause() instanceof RuntimeException inner
+                            ? inner
+                            : e;
+            DataAccessException translated = manager.getEntityManagerFactory() instanceof EntityManagerFactoryInfo info
+                            && info.getJpaDialect() != null
                     ? info.getJpaDialect().translateExceptionIfPossible(cause)
                     : EntityManagerFactoryUtils.convertJpaAccessExceptionIfPossible(cause);
             throw translated != null ? translated : e;
@@ -86,7 +91,10 @@ final class JpaWork {
 
         static boolean mayCache(EntityManagerFactory factory) {
             try {
-                return !factory.unwrap(SessionFactoryImplementor.class).getCache().getCacheRegionNames().isEmpty();
+                return !factory.unwrap(SessionFactoryImplementor.class)
+                        .getCache()
+                        .getCacheRegionNames()
+                        .isEmpty();
             } catch (PersistenceException otherProvider) {
                 return true;
             }

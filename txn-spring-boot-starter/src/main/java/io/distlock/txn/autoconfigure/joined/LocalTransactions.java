@@ -204,7 +204,8 @@ final class LocalTransactions {
     private Deque<Level> levels() {
         while (!levels.isEmpty() && levels.element().isCompleted()) {
             Kind ended = levels.pop().kind();
-            if (ended == Kind.INDEPENDENT && (levels.isEmpty() || levels.element().kind() != Kind.INDEPENDENT)) {
+            if (ended == Kind.INDEPENDENT
+                    && (levels.isEmpty() || levels.element().kind() != Kind.INDEPENDENT)) {
                 callbacks.resume();
             }
         }

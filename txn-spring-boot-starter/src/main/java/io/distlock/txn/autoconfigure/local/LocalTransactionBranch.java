@@ -205,8 +205,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
 
     /** The connection of an XA data source has already joined through JTA, and only JTA can commit it. */
     private void requireNoXa() {
-        if (distributed.joined().stream().anyMatch(JoinedResource::takesEntities)
-                && isXa(manager.dataSource())) {
+        if (distributed.joined().stream().anyMatch(JoinedResource::takesEntities) && isXa(manager.dataSource())) {
             throw new IllegalTransactionStateException(
                     ("Transaction manager '%s' runs local transactions on an XA DataSource, which cannot join a distributed transaction."
                                     + " Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager")

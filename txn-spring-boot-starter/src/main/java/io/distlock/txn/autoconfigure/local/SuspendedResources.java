@@ -36,7 +36,8 @@ final class SuspendedResources {
         List<TransactionSynchronization> idle =
                 all.stream().filter(SuspendedResources::isIdleSession).toList();
         if (!idle.isEmpty()) {
-            Synchronizations.replace(all.stream().filter(one -> !idle.contains(one)).toList());
+            Synchronizations.replace(
+                    all.stream().filter(one -> !idle.contains(one)).toList());
             idle.forEach(SuspendedResources::end);
         }
     }

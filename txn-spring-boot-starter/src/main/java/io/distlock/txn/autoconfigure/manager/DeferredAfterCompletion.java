@@ -35,7 +35,8 @@ final class DeferredAfterCompletion {
             return;
         }
         Synchronizations.replace(all.stream()
-                .map(synchronization -> canBeLate(synchronization) ? new OnlyAfterCommit(synchronization) : synchronization)
+                .map(synchronization ->
+                        canBeLate(synchronization) ? new OnlyAfterCommit(synchronization) : synchronization)
                 .toList());
         late.forEach(Synchronizations::leaveThread);
         transaction

@@ -176,8 +176,12 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
         if (IncomingCall.current().isPresent() && !status.isNewTransaction()) {
             TransactionOptions own = options(definition);
-            CalledMethods.current().ifPresent(methods -> methods.enter(
-                    status, own.name(), Optional.of(own.timeout()).filter(limit -> !limit.equals(timeout)), () -> {}));
+            CalledMethods.current()
+                    .ifPresent(methods -> methods.enter(
+                            status,
+                            own.name(),
+                            Optional.of(own.timeout()).filter(limit -> !limit.equals(timeout)),
+                            () -> {}));
         }
     }
 

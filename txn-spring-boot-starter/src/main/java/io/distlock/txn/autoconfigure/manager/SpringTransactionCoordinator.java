@@ -78,7 +78,7 @@ public final class SpringTransactionCoordinator implements TransactionCoordinato
             RunningEngine engine = engines.engineOf(transaction.get()).orElseGet(() -> engines.engine(""));
             executor.execute(() -> {
                 try (Scope scope = engine.bind(transaction.get());
- Scope carried = CarriedTransaction.enter(transaction.get())) {
+                        Scope carried = CarriedTransaction.enter(transaction.get())) {
                     task.run();
                 }
             });

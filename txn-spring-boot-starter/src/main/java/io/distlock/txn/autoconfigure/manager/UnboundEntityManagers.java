@@ -21,8 +21,7 @@ public final class UnboundEntityManagers {
      * @throws IllegalTransactionStateException if there is one
      */
     public static void requireNone(List<TransactionSynchronization> synchronizations, String name) {
-        if (synchronizations.stream()
-                .map(SynchronizationKind::of).anyMatch(SynchronizationKind::isOrm)) {
+        if (synchronizations.stream().map(SynchronizationKind::of).anyMatch(SynchronizationKind::isOrm)) {
             throw new IllegalTransactionStateException(
                     "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;"
                                     .formatted(name)

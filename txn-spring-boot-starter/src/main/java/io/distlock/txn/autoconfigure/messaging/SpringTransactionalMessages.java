@@ -55,7 +55,8 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             var unused = participant.branchOf(distributed.get());
             joined.get().messageBranchOpened();
         }
-        // Without joined connections, an incoming call has no savepoints, and a synchronization would make it wait for its outcome.
+        // Without joined connections, an incoming call has no savepoints, and a synchronization would make it wait for
+        // its outcome.
         return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || joined.isPresent());
     }
 

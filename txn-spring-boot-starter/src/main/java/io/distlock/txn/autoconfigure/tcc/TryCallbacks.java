@@ -58,7 +58,8 @@ final class TryCallbacks {
     /** Ignores synchronizations that only implement {@code afterCompletion}, because libraries use that for cleanup. */
     private static Optional<String> afterCommitCallback(TransactionSynchronization synchronization) {
         Class<?> callbackClass = synchronization.getClass();
-        TransactionalApplicationListener<?> listener = SpringInternals.listenerOf(synchronization).orElse(null);
+        TransactionalApplicationListener<?> listener =
+                SpringInternals.listenerOf(synchronization).orElse(null);
         if (listener != null) {
             return listener.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT
                     ? Optional.empty()

@@ -108,8 +108,12 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
                 && status.getTransaction() instanceof TransactionObject object) {
             object.sameMethod = AnnotatedMethod.sharing(definition).orElse(null);
         }
-        CalledMethods.current().ifPresent(methods -> methods.enter(
-                status, name(definition), timeoutOf(definition), () -> isolation.apply(definition, name(definition))));
+        CalledMethods.current()
+                .ifPresent(methods -> methods.enter(
+                        status,
+                        name(definition),
+                        timeoutOf(definition),
+                        () -> isolation.apply(definition, name(definition))));
     }
 
     /** That of the method or Spring Boot's default, within the range of the engine. In JTA, zero selects the manager's own. */

@@ -97,8 +97,7 @@ public final class DistributedTransactionXaAutoConfiguration {
     @Bean
     OwnManagerCheck xaOwnManagerCheck(ConfigurableListableBeanFactory beans, Environment environment) {
         return new OwnManagerCheck(
-                beans,
-                ServiceList.areListed(environment) ? ServiceList.atomicity(environment) : new StrictMode(false));
+                beans, ServiceList.areListed(environment) ? ServiceList.atomicity(environment) : new StrictMode(false));
     }
 
     @Bean
@@ -110,7 +109,9 @@ public final class DistributedTransactionXaAutoConfiguration {
     LocalXaBranches localXaBranches(
             XaResources resources, ConfigurableListableBeanFactory beans, Environment environment) {
         SingletonSupplier<Optional<DataSource>> primary = SingletonSupplier.of(primaryDataSource(beans));
-        return new LocalXaBranches(resources, () -> primary.obtain().flatMap(XaPoolDataSource::databaseBehind),
+        return new LocalXaBranches(
+                resources,
+                () -> primary.obtain().flatMap(XaPoolDataSource::databaseBehind),
                 SchemaInitialization.of(
                         environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED));
     }
@@ -133,7 +134,8 @@ public final class DistributedTransactionXaAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    XaStartupChecks xaStartupChecks(XaProperties properties, XaResources resources, ConfigurableListableBeanFactory beans) {
+    XaStartupChecks xaStartupChecks(
+            XaProperties properties, XaResources resources, ConfigurableListableBeanFactory beans) {
         return new XaStartupChecks(properties, resources, new ResourceBeans(beans));
     }
 

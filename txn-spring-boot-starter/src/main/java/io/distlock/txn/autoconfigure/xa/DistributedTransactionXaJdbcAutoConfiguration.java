@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.ConditionalOnSwitch;
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

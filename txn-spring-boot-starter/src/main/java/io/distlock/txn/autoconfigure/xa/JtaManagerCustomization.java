@@ -33,7 +33,8 @@ final class JtaManagerCustomization implements SmartInitializingSingleton {
         // Listeners that register themselves may have done so already.
         manager.setTransactionExecutionListeners(
                 new ArrayList<>(new LinkedHashSet<>(manager.getTransactionExecutionListeners())));
-        // A failed commit has already rolled back if it could. Spring would also report an unknown outcome as a rollback.
+        // A failed commit has already rolled back if it could. Spring would also report an unknown outcome as a
+        // rollback.
         manager.setRollbackOnCommitFailure(false);
     }
 }

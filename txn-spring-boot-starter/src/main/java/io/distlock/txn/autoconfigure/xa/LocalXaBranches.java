@@ -59,8 +59,7 @@ public final class LocalXaBranches implements XaBranches {
 
     @Override
     public Optional<OutcomeMarkers.Marker> mark(BranchId call) throws Exception {
-        Optional<OutcomeMarkers> routed =
-                preferred.get().map(this::markersIn);
+        Optional<OutcomeMarkers> routed = preferred.get().map(this::markersIn);
         List<OutcomeMarkers> candidates = Stream.concat(routed.stream(), Stream.ofNullable(lastUsed))
                 .distinct()
                 .toList();
@@ -83,6 +82,7 @@ public final class LocalXaBranches implements XaBranches {
         boolean createsTable = initialization == SchemaInitialization.ALWAYS
                 || (initialization == SchemaInitialization.EMBEDDED
                         && EmbeddedDatabaseConnection.isEmbedded(database.dataSource()));
-        return markers.computeIfAbsent(database.participant(), key -> new OutcomeMarkers(key, database.branchConnections(), createsTable));
+        return markers.computeIfAbsent(
+                database.participant(), key -> new OutcomeMarkers(key, database.branchConnections(), createsTable));
     }
 }

@@ -28,8 +28,9 @@ record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
             return;
         }
         if (!isCreatedByBoot(bean)) {
-            logger.warn("%s does not apply to '%s', because the application creates its XADataSource. Set %s on that XADataSource."
-                    .formatted(PROPERTY, bean, properties.keySet()));
+            logger.warn(
+                    "%s does not apply to '%s', because the application creates its XADataSource. Set %s on that XADataSource."
+                            .formatted(PROPERTY, bean, properties.keySet()));
             return;
         }
         JdbcConnectionDetails details = beans.getBean(JdbcConnectionDetails.class);
@@ -46,9 +47,11 @@ record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
         String url = explicit.getOrDefault("url", explicit.getOrDefault("URL", details.getJdbcUrl()));
         List<String> ignored = new DriverProperties(database, url, explicit).apply(properties);
         if (!ignored.isEmpty()) {
-            logger.warn(("%s in %s have no effect on '%s': %s does not accept them, or they are already set to other values."
-                            + " Set them only in the URL or in spring.datasource.xa.properties.")
-                    .formatted(ignored, PROPERTY, bean, database.getClass().getName()));
+            logger.warn(
+                    ("%s in %s have no effect on '%s': %s does not accept them, or they are already set to other values."
+                                    + " Set them only in the URL or in spring.datasource.xa.properties.")
+                            .formatted(
+                                    ignored, PROPERTY, bean, database.getClass().getName()));
         }
     }
 

@@ -43,7 +43,9 @@ public final class SiblingGuard implements JoinedResource {
     public static boolean findsSiblings(
             ThreadTransaction current, XaParticipant resource, IntSupplier poolSize, AtomicBoolean warned)
             throws SQLException {
-        if (!(current.transaction() instanceof IncomingCall call) || ThreadTransaction.isEnding(call) || call.isFirst()) {
+        if (!(current.transaction() instanceof IncomingCall call)
+                || ThreadTransaction.isEnding(call)
+                || call.isFirst()) {
             return false;
         }
         SiblingGuard guard = (SiblingGuard) current.joined(resource, () -> new SiblingGuard(call, resource));

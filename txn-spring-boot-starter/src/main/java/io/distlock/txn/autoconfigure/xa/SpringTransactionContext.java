@@ -61,7 +61,8 @@ final class SpringTransactionContext implements TransactionContext {
     public void seen(XaTransaction transaction) {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
-                .ifPresent(managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction, flushFailures)));
+                .ifPresent(
+                        managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction, flushFailures)));
     }
 
     @Override

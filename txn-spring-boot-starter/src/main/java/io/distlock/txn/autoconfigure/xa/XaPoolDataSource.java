@@ -23,7 +23,6 @@ import org.springframework.boot.jdbc.DataSourceUnwrapper;
 /** A data source of the application, with a pool by HikariCP and the name of its bean. Thread-safe. */
 final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAware, DisposableBean {
 
-
     /** PostgreSQL keeps prepared transactions apart from sessions. */
     private static final String RELEASING_DRIVER = "org.postgresql.";
 
@@ -44,7 +43,8 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
             boolean carriesDecisions,
             Consumer<String> configureDriver) {
         pool.setDataSource(new PoolCredentialsXaDataSource(database, pool).unpooled());
-        return new XaPoolDataSource(database, pool, transactions, resources, carriesDecisions, configureDriver, new AtomicReference<>());
+        return new XaPoolDataSource(
+                database, pool, transactions, resources, carriesDecisions, configureDriver, new AtomicReference<>());
     }
 
     private XaPoolDataSource(
@@ -67,7 +67,8 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     @Override
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
-        if (current != null && SiblingGuard.findsSiblings(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings)) {
+        if (current != null
+                && SiblingGuard.findsSiblings(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings)) {
             transactions.get().of(current.transaction()).limitLockWaits(SiblingGuard.LOCK_WAIT);
         }
         return super.getConnection();

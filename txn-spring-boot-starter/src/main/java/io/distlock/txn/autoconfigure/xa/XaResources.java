@@ -35,7 +35,8 @@ public final class XaResources implements ParticipantSource {
     }
 
     /** Creates those of an application, whose names begin with its own by default. */
-    public static XaResources of(XaProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
+    public static XaResources of(
+            XaProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
         String prefix = properties.resourcePrefix();
         return new XaResources(
                 prefix == null ? environment.getProperty("spring.application.name", "") : prefix,

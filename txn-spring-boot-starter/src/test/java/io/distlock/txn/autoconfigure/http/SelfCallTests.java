@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.txn.Outcome;
@@ -11,6 +10,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.txn.autoconfigure.jdbc.DistributedTransactionJdbcAutoConfiguration;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
 import java.net.URI;
@@ -73,12 +73,13 @@ class SelfCallTests {
                         JoinResult result = incoming.join(List.of(call.context()))
                                 .toCompletableFuture()
                                 .join();
-                        return incoming.perform(((JoinResult.Joined) result).branch(), IncomingRequest.rpc("", List.of()), () -> {
-                            context.getBean(TransactionOperations.class)
-                                    .executeWithoutResult(
-                                            status -> jdbc.update("INSERT INTO entry (name) VALUES ('wrong thread')"));
-                            return 200;
-                        });
+                        return incoming.perform(
+                                ((JoinResult.Joined) result).branch(), IncomingRequest.rpc("", List.of()), () -> {
+                                    context.getBean(TransactionOperations.class)
+                                            .executeWithoutResult(status ->
+                                                    jdbc.update("INSERT INTO entry (name) VALUES ('wrong thread')"));
+                                    return 200;
+                                });
                     })
                     .get();
             call.responded(500, List.of(done.answer()), List.of());

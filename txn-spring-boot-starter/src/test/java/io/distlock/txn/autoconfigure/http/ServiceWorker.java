@@ -105,7 +105,8 @@ public final class ServiceWorker {
         @DistributedTransaction(timeout = "5m")
         public void writeInAllServices(String id, CompletableFuture<Boolean> commit) {
             jdbc.update("INSERT INTO entry VALUES (?)", id);
-            peers.forEach(peer -> peer.post().uri("/entries/{id}", id).retrieve().toBodilessEntity());
+            peers.forEach(
+                    peer -> peer.post().uri("/entries/{id}", id).retrieve().toBodilessEntity());
             WorkerEvent.tell(System.out, "called", "id", id);
             if (!commit.join()) {
                 throw new IllegalStateException("rolled-back");

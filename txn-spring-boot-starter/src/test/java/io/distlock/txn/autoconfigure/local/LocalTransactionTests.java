@@ -385,7 +385,8 @@ class LocalTransactionTests {
                         }));
             }
 
-            assertThat(work.seenByOthers()).containsExactly("committed", "independent", "compensated", "survives", "survives");
+            assertThat(work.seenByOthers())
+                    .containsExactly("committed", "independent", "compensated", "survives", "survives");
             assertThat(output).containsOnlyOnce(warning);
         });
     }

@@ -240,8 +240,8 @@ class TransactionalMessagesTests {
 
     @Test
     void transactionThatHoldsTheLastConnectionOfThePoolCommits() {
-        ApplicationContextRunner single = base(mode).withPropertyValues(
-                        "spring.datasource.hikari.maximum-pool-size=1", "distlock.txn.log.scope=service");
+        ApplicationContextRunner single = base(mode)
+                .withPropertyValues("spring.datasource.hikari.maximum-pool-size=1", "distlock.txn.log.scope=service");
         run(single, app -> {
             app.distributed(() -> app.local(Propagation.REQUIRED, () -> {
                 app.jdbc().execute("SELECT 1");
@@ -269,7 +269,8 @@ class TransactionalMessagesTests {
 
     @Test
     void isOffByDefault() {
-        base(mode).withPropertyValues("distlock.txn.messages.enabled=false")
+        base(mode)
+                .withPropertyValues("distlock.txn.messages.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(TransactionalMessages.class));
     }
 

@@ -82,8 +82,11 @@ class JtaCompatibilityTests {
                     TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
 
                     Duration timeout = context.getBean(TransactionTemplate.class)
-                            .execute(status ->
-                                    coordinator.current().orElseThrow().options().timeout());
+                            .execute(status -> coordinator
+                                    .current()
+                                    .orElseThrow()
+                                    .options()
+                                    .timeout());
 
                     assertThat(timeout).isEqualTo(expected);
                 });
@@ -119,13 +122,15 @@ class JtaCompatibilityTests {
     @Test
     void executionListenerThatNeedsTheManagerIsNotifiedOnce() {
         TransactionExecutionListener passive = new TransactionExecutionListener() {};
-        runner.withBean(Commits.class).withBean("passive", TransactionExecutionListener.class, () -> passive).run(context -> {
-            context.getBean(Entries.class).plain(() -> {});
+        runner.withBean(Commits.class)
+                .withBean("passive", TransactionExecutionListener.class, () -> passive)
+                .run(context -> {
+                    context.getBean(Entries.class).plain(() -> {});
 
-            assertThat(context.getBean(Commits.class).count).isOne();
-            assertThat(context.getBean(JtaTransactionManager.class).getTransactionExecutionListeners())
-                    .contains(passive);
-        });
+                    assertThat(context.getBean(Commits.class).count).isOne();
+                    assertThat(context.getBean(JtaTransactionManager.class).getTransactionExecutionListeners())
+                            .contains(passive);
+                });
     }
 
     @Test
@@ -143,10 +148,11 @@ class JtaCompatibilityTests {
             RuntimeException failure = new IllegalStateException("no");
 
             assertThatExceptionOfType(UnexpectedRollbackException.class)
-                    .isThrownBy(() -> context.getBean(Entries.class).plain(() -> beforeCompletion(jta, () -> {
-                        jta.setRollbackOnly();
-                        throw failure;
-                    })))
+                    .isThrownBy(() -> context.getBean(Entries.class)
+                            .plain(() -> beforeCompletion(jta, () -> {
+                                jta.setRollbackOnly();
+                                throw failure;
+                            })))
                     .withCause(failure);
             assertThatExceptionOfType(UnexpectedRollbackException.class)
                     .isThrownBy(() ->

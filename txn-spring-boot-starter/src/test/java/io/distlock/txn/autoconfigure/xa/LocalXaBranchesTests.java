@@ -28,8 +28,8 @@ class LocalXaBranchesTests {
     private final XaResources resources = new XaResources("", 1, List::of);
     private final DataSource north = database("north");
     private final DataSource south = database("south");
-    private final LocalXaBranches branches =
-            new LocalXaBranches(resources, () -> XaPoolDataSource.databaseBehind(router()), SchemaInitialization.ALWAYS);
+    private final LocalXaBranches branches = new LocalXaBranches(
+            resources, () -> XaPoolDataSource.databaseBehind(router()), SchemaInitialization.ALWAYS);
     private String route = "none";
     private int calls;
 

@@ -50,12 +50,14 @@ public class XaShopApplication {
 
     @Bean
     @Primary
-    DataSource orders(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases) throws Exception {
+    DataSource orders(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases)
+            throws Exception {
         return pool(jta, databases + "orders");
     }
 
     @Bean
-    DataSource billing(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases) throws Exception {
+    DataSource billing(Optional<XADataSourceWrapper> jta, @Value("${test.databases}") String databases)
+            throws Exception {
         return pool(jta, databases + "billing");
     }
 

@@ -1,10 +1,10 @@
 package io.distlock.txn.log.jdbc;
 
-import java.sql.ResultSet;
 import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,7 +98,8 @@ final class StatementSource {
             return write.executeUpdate(); // execute() costs Connector/J one more round trip
         }
         write.execute();
-        AutoCommittedWrite.requireNotCancelled(write.getWarnings()); // also without a change: the result relies on earlier commits
+        AutoCommittedWrite.requireNotCancelled(
+                write.getWarnings()); // also without a change: the result relies on earlier commits
         write.getMoreResults();
         return write.getUpdateCount();
     }
@@ -133,7 +134,8 @@ final class StatementSource {
     }
 
     private boolean hasSynchronousStandby(Connection connection) throws SQLException {
-        try (PreparedStatement select = prepareTimed(connection, "SELECT current_setting('synchronous_standby_names')");
+        try (PreparedStatement select =
+                        prepareTimed(connection, "SELECT current_setting('synchronous_standby_names')");
                 ResultSet row = select.executeQuery()) {
             return row.next() && !row.getString(1).isEmpty();
         }

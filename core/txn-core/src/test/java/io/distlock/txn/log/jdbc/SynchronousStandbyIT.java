@@ -1,41 +1,41 @@
 package io.distlock.txn.log.jdbc;
 
-import org.postgresql.util.ServerErrorMessage;
-import org.postgresql.util.PSQLWarning;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import javax.sql.DataSource;
-import java.util.concurrent.Future;
-import java.util.concurrent.Callable;
-import java.sql.SQLWarning;
-import io.distlock.txn.spi.DecisionRecord;
-import io.distlock.txn.TransactionId;
-import io.distlock.jdbc.AutoCommittedWrite;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.distlock.txn.log.jdbc.Records.await;
 import static io.distlock.txn.log.jdbc.Records.awaitUnknown;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.Decision;
+import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Incarnation;
 import io.distlock.txn.xa.XaOptions;
 import io.distlock.txn.xa.XaParticipant;
 import io.distlock.txn.xa.XaSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import javax.sql.DataSource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
 
 /** A primary whose synchronous standby is absent, and may have been promoted, must not confirm a decision. */
 class SynchronousStandbyIT {

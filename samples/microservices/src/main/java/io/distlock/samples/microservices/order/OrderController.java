@@ -27,7 +27,8 @@ class OrderController {
         } catch (DuplicateKeyException retry) {
             return orders.find(order.id())
                     .filter(order::equals)
-                    .orElseThrow(() -> new ResponseStatusException(HttpStatus.UNPROCESSABLE_CONTENT, "The id is taken"));
+                    .orElseThrow(
+                            () -> new ResponseStatusException(HttpStatus.UNPROCESSABLE_CONTENT, "The id is taken"));
         }
     }
 

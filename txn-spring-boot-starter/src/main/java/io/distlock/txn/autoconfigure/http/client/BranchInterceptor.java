@@ -112,7 +112,10 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
             call.writes().ifPresent(writes -> request.getHeaders().set(RemoteHeaders.WRITES, writes));
             ClientHttpResponse response = execution.execute(request, body);
             List<String> answers = response.getHeaders().getOrEmpty(RemoteHeaders.ANSWER);
-            call.responded(response.getStatusCode().value(), answers, response.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
+            call.responded(
+                    response.getStatusCode().value(),
+                    answers,
+                    response.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
             return response;
         } catch (IOException | RuntimeException | Error e) {
             call.failed(e);

@@ -78,10 +78,11 @@ final class FeignBranches {
             throws IOException {
         sending.add(call.context());
         try {
-            Response response = delegate.execute(
-                    withContext(request, Optional.of(call)), bounded(options, call.timeout()));
+            Response response =
+                    delegate.execute(withContext(request, Optional.of(call)), bounded(options, call.timeout()));
             call.responded(
-                    response.status(), List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())),
+                    response.status(),
+                    List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())),
                     List.copyOf(response.headers().getOrDefault(RemoteHeaders.WRITES, List.of())));
             return response;
         } catch (IOException | RuntimeException | Error e) {

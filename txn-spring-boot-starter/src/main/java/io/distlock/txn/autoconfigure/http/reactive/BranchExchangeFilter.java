@@ -96,7 +96,9 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
         return next.exchange(withContext)
                 .timeout(call.timeout())
                 .doOnNext(response -> call.responded(
-                        response.statusCode().value(), response.headers().header(RemoteHeaders.ANSWER), response.headers().header(RemoteHeaders.WRITES)))
+                        response.statusCode().value(),
+                        response.headers().header(RemoteHeaders.ANSWER),
+                        response.headers().header(RemoteHeaders.WRITES)))
                 .doOnError(call::failed)
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
                 .contextWrite(context -> context.put(BranchCall.class, call));

@@ -1,12 +1,11 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import org.springframework.web.reactive.HandlerMapping;
-import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.txn.remote.Refusal;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
@@ -28,6 +27,7 @@ import org.springframework.http.MediaType;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.observation.ServerRequestObservationContext;
+import org.springframework.web.reactive.HandlerMapping;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;

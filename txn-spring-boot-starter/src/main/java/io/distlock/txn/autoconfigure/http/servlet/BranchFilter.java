@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
-import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
+import io.distlock.txn.autoconfigure.incoming.IncomingRequest;
 import io.distlock.txn.remote.Refusal;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteBranches.JoinResult;
