@@ -63,7 +63,7 @@ class EarlyReleaseTests {
     void adaptersWriteLocksAndMultipleLocksAreReported() {
         assertThat(logOf((locks, annotated) -> inTransaction(() -> {
                     Lock lock = ThreadLocks.of(locks).get(STOCK);
-                    lock.lock();
+                    assertThat(lock.tryLock()).isTrue();
                     lock.unlock();
                     DistlockLockProvider.create(locks)
                             .lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))

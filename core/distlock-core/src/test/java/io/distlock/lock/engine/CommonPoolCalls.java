@@ -48,7 +48,11 @@ final class CommonPoolCalls {
                 .read(TestTimeout.LIMIT));
         countOtherTasks("ThreadLock", () -> {
             threadLock.lock();
-            threadLock.unlock();
+            try {
+                // Only the wait matters.
+            } finally {
+                threadLock.unlock();
+            }
         });
 
         LockEngine locks = LockEngine.start(store);

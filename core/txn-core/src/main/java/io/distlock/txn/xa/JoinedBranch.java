@@ -155,6 +155,7 @@ final class JoinedBranch {
     }
 
     /** Records an operation that changes the session or bypasses the handle. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the thread of the transaction writes
     void count(@Nullable LocalTransaction local, SqlEffect effect) {
         if (effect != SqlEffect.READ) {
             changes++;

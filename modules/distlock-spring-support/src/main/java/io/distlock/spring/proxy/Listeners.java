@@ -44,7 +44,7 @@ final class Listeners {
                             "Aggregator",
                             "InboundChannelAdapter")));
 
-    /** @param project the package between {@code org.springframework} and {@code annotation} */
+    /** @param project the part of the annotations' package that names their Spring project */
     private record Registrar(String postProcessor, String project, List<String> annotations) {
 
         Stream<String> presentIn(MergedAnnotations present) {

@@ -2,7 +2,6 @@ package io.distlock.spring.proxy;
 
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.LaterBeans;
-import io.distlock.spring.proxy.Callbacks.Callback;
 import io.distlock.spring.settings.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -101,7 +100,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         for (Class<?> type : LaterBeans.types(beans)) {
             if (annotation.isCandidate(type)) {
                 inspect(type, () -> {
-                    List<Callback> callbacks = Callbacks.of(type);
+                    List<Callbacks.Callback> callbacks = Callbacks.of(type);
                     checkCallbacks(type, callbacks);
                     checkType(type, callbacks);
                 });
@@ -146,8 +145,8 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         }
     }
 
-    private List<Callback> callbacksOf(Bean bean) {
-        List<Callback> callbacks = new ArrayList<>(Callbacks.of(bean.type()));
+    private List<Callbacks.Callback> callbacksOf(Bean bean) {
+        List<Callbacks.Callback> callbacks = new ArrayList<>(Callbacks.of(bean.type()));
         if (beans.containsBeanDefinition(bean.name())
                 && beans.getMergedBeanDefinition(bean.name()) instanceof AbstractBeanDefinition definition) {
             callbacks.addAll(Callbacks.of(bean.type(), definition));
@@ -156,8 +155,8 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
     }
 
     /** An annotation on the class is not meant for its callbacks. */
-    private void checkCallbacks(Class<?> type, List<Callback> callbacks) {
-        for (Callback callback : callbacks) {
+    private void checkCallbacks(Class<?> type, List<Callbacks.Callback> callbacks) {
+        for (Callbacks.Callback callback : callbacks) {
             Method method = callback.method();
             if (AnnotatedElementUtils.hasAnnotation(method, annotation.type())
                     && annotation.isLost(type, method, null)) {
@@ -172,17 +171,18 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         }
     }
 
-    private void checkType(Class<?> type, List<Callback> callbacks) {
+    private void checkType(Class<?> type, List<Callbacks.Callback> callbacks) {
         if (checkedTypes.contains(type)) {
             return;
         }
         annotation.checkDeclarations(type, findings);
-        List<Callback> fallbacks = annotation.fallbackMethods(type).stream()
-                .map(method -> new Callback(method, "a fallback method", "Let the fallback call another bean.", false))
+        List<Callbacks.Callback> fallbacks = annotation.fallbackMethods(type).stream()
+                .map(method -> new Callbacks.Callback(
+                        method, "a fallback method", "Let the fallback call another bean.", false))
                 .toList();
         checkCallbacks(type, fallbacks);
         Set<Method> unproxied = Stream.concat(callbacks.stream(), fallbacks.stream())
-                .map(Callback::method)
+                .map(Callbacks.Callback::method)
                 .collect(Collectors.toSet());
         new SelfInvocationCheck(annotation, type, unproxied).reportTo(findings);
         checkedTypes.add(type);

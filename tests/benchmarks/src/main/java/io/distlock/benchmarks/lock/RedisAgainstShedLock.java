@@ -27,8 +27,8 @@ public final class RedisAgainstShedLock implements Subject {
             near.ownKeys(1, contenders(resources, forLocks, loopback));
             new LockComparison(comparison, ", +1 ms").ownKeys(16, contenders(resources, forLocks, distant));
         } finally {
-            forLocks.shutdown();
-            resources.shutdown();
+            var unusedForLocks = forLocks.shutdown();
+            var unused = resources.shutdown();
         }
     }
 

@@ -56,7 +56,7 @@ public final class RecordingDriver implements Driver {
         String name = method.getName();
         Object first = arguments == null ? null : arguments[0];
         if (Physical.class.equals(first)) {
-            return name.equals("unwrap") ? new Physical((Connection) target) : Boolean.TRUE;
+            return name.equals("unwrap") ? new Physical((Connection) target) : true;
         }
         boolean matters = target instanceof Connection ? !IGNORED.contains(name) : name.startsWith("execute");
         if (matters && CALLS.get() != null) {

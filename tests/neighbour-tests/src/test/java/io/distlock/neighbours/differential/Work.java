@@ -108,6 +108,7 @@ final class Work {
         }
     }
 
+    @SuppressWarnings("DoNotCallSuggester")
     void decline() {
         throw new Declined();
     }

@@ -28,7 +28,7 @@ public record IncomingRequest(String description, Supplier<String> handler, List
                 writes);
     }
 
-    /** @param method the full name of the remote method; empty if it is unknown */
+    /** Describes a call by the full name of its remote method, which is empty if it is unknown. */
     public static IncomingRequest rpc(String method, List<String> writes) {
         return new IncomingRequest(
                 method.isEmpty() ? "An RPC call" : method, () -> Printable.of(method, HANDLER_LENGTH_MAX), writes);

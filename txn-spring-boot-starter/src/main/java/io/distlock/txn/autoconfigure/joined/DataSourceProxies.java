@@ -76,7 +76,7 @@ final class DataSourceProxies {
             if (database == null || arguments[0] != JoinedDatabase.class) {
                 return invocation.proceed();
             }
-            return method.equals("unwrap") ? database : Boolean.TRUE;
+            return method.equals("unwrap") ? database : true;
         }
         JoinedTransaction transaction = JoinedTransaction.current().orElse(null);
         if (transaction == null) {

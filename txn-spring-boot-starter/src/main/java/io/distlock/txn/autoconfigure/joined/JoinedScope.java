@@ -5,7 +5,6 @@ import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.xa.JoinedWork;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ final class JoinedScope implements TransactionSynchronization {
     private final DeferredCallbacks callbacks;
     private final boolean hasCommit;
     private final int branchesBefore;
-    private final Map<Object, Integer> branchesAtSavepoints = new IdentityHashMap<>(2);
+    private final IdentityHashMap<Object, Integer> branchesAtSavepoints = new IdentityHashMap<>(2);
     private final Set<Object> boundBefore =
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
 

@@ -13,7 +13,7 @@ public interface JoinedConnections extends JoinedResource {
     /** Attaches them to each distributed transaction. */
     interface Factory {
 
-        /** @param suspendsLocal whether local transactions that are open on the thread are suspended until the distributed one ends */
+        /** Creates them, and optionally suspends the thread's open local transactions until the distributed one ends. */
         JoinedConnections create(ThreadTransaction transaction, boolean suspendsLocal);
     }
 
