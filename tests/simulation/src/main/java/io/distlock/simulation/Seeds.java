@@ -97,6 +97,15 @@ public final class Seeds {
         return summary;
     }
 
+    /**
+     * Runs only the given seed, for a regression test.
+     *
+     * @throws SeedFailedError if it fails
+     */
+    public void replay(long seed, Scenario scenario) {
+        replay(scenario, seed, caller());
+    }
+
     /** As {@link #mustCatch(String, Class, Scenario)} for a bug that shows as an {@link AssertionError}. */
     public Finding mustCatch(String bug, Scenario broken) {
         return mustCatch(bug, AssertionError.class, broken, caller());

@@ -345,6 +345,7 @@ final class CoordinatorProtocol {
     // -- the decision: what stands in the log is obeyed, and asked for until somebody can tell
 
     private List<Action> decide() {
+        StoreCheck.surplusOf(prepared()).forEach(check -> branch(check).progress = Progress.ENDED);
         List<BranchId> listed = prepared();
         if (hasLocal) {
             state = listed.isEmpty() ? TransactionState.COMMITTING_ALONE : TransactionState.DECIDING;

@@ -33,6 +33,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     private final BranchId branch;
     private final BranchId listed;
+    private final Optional<BranchId> storeCheck;
     private final TransactionOptions options;
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
@@ -76,14 +77,17 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     /**
-     * Begins the work for a call whose local branches have their own parent.
+     * Begins the work for a call whose vote names the stores of this instance.
      *
-     * @param listed the number of {@link #listedBranch()}; that of {@code branch}, or one below it
+     * @param withStores the number of {@link #listedBranch()}, which is that of {@code branch} or one below it, or the number of a
+     *     {@link StoreCheck}
      */
     public SubordinateTransaction(
-            BranchId branch, String listed, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
+            BranchId branch, String withStores, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
         this.branch = branch;
-        this.listed = new BranchId(branch.transaction(), listed, branch.participant());
+        BranchId named = new BranchId(branch.transaction(), withStores, branch.participant());
+        this.storeCheck = Optional.of(named).filter(StoreCheck::is);
+        this.listed = storeCheck.isPresent() ? branch : named;
         this.options = options;
         this.calls = calls;
         this.nanoTime = nanoTime;
@@ -98,6 +102,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     /** The parent of the branches in this service, which COMMIT lists and phase two addresses. */
     public BranchId listedBranch() {
         return listed;
+    }
+
+    /** The {@link StoreCheck} that accompanies a prepared vote, if the listed branch has no room to name the stores. */
+    public Optional<BranchId> storeCheck() {
+        return storeCheck;
     }
 
     @Override
@@ -337,10 +346,14 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         }
         if (own) {
             votes.add(new VotedBranch(listed, Vote.PREPARED));
+            storeCheck.ifPresent(check -> votes.add(new VotedBranch(check, Vote.PREPARED)));
         }
         prepared.stream()
                 .filter(of -> !of.isOpenedBy(listed))
                 .forEach(of -> votes.add(new VotedBranch(of, Vote.PREPARED)));
+        List<BranchId> surplus =
+                StoreCheck.surplusOf(votes.stream().map(VotedBranch::branch).toList());
+        votes.removeIf(vote -> surplus.contains(vote.branch()));
         return votes;
     }
 

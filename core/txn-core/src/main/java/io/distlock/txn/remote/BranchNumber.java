@@ -17,6 +17,9 @@ final class BranchNumber {
 
     private static final int DIGITS_BELOW = ".0000000.64".length();
 
+    /** As many digits of a fingerprint as fit below the longest second-level delivery. */
+    private static final int FINGERPRINT_DIGITS_MIN = 5;
+
     private static final String STORES = ".0.";
     private static final Pattern WITH_STORES = Pattern.compile("(?<delivery>.+)[.]0[.](?<stores>[0-9]{1,7})");
 
@@ -24,11 +27,25 @@ final class BranchNumber {
 
     /** Appends as many digits of the fingerprint as leave room for branches. A third-level delivery has no room, and is returned unchanged. */
     static String withStores(String delivery, String fingerprint) {
-        int room = LENGTH_MAX - delivery.length() - STORES.length() - ".64".length();
+        int room = roomForStores(delivery.length());
         return room < 1 ? delivery : delivery + STORES + fingerprint.substring(0, Math.min(room, fingerprint.length()));
     }
 
-    /** Returns the digits that {@link #withStores} appended. */
+    /** Whether the deliveries of a call have too little room for a fingerprint. */
+    static boolean needsStoreCheck(String call) {
+        return roomForStores(call.length() + ".0000000".length()) < FINGERPRINT_DIGITS_MIN;
+    }
+
+    /** Returns the number of a {@link io.distlock.txn.engine.StoreCheck}, which has no branches below it. */
+    static String storeCheck(String call, String fingerprint) {
+        return call + STORES + fingerprint;
+    }
+
+    private static int roomForStores(int deliveryLength) {
+        return LENGTH_MAX - deliveryLength - STORES.length() - ".64".length();
+    }
+
+    /** Returns the digits that {@link #withStores} or {@link #storeCheck} appended. */
     static Optional<String> storesIn(String number) {
         Matcher parts = WITH_STORES.matcher(number);
         return parts.matches() ? Optional.of(parts.group("stores")) : Optional.empty();

@@ -3,6 +3,7 @@ package io.distlock.txn.remote;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.StoreCheck;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.HeuristicException;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,10 +46,11 @@ final class BranchOrders {
 
     /** Never exceptional. */
     CompletionStage<BranchOutcome> carryOut(BranchCommand command) {
+        Optional<String> checkedCall = StoreCheck.callOf(command.branch());
         CompletionStage<BranchOutcome> outcome =
                 switch (command.kind()) {
-                    case COMMIT -> commit(command);
-                    case ROLLBACK -> rollback(command);
+                    case COMMIT -> checkedCall.isPresent() ? checkStores(command, checkedCall.get()) : commit(command);
+                    case ROLLBACK -> checkedCall.isPresent() ? done(BranchOutcome.ROLLED_BACK) : rollback(command);
                     case STATUS -> status(command);
                 };
         return outcome.exceptionally(failure -> {
@@ -98,8 +101,22 @@ final class BranchOrders {
             return BranchOutcome.UNKNOWN;
         }
         BranchOutcome visible = found ? outcome(done.results(), unknown) : BranchOutcome.COMMITTED;
-        return visible != BranchOutcome.COMMITTED || incomingCalls.hasVoted(command.transaction(), command.branch())
-                ? visible
+        return visible == BranchOutcome.COMMITTED ? acknowledge(command, found) : visible;
+    }
+
+    /** A store check does not identify the delivery that commits. It therefore only waits for that delivery's command, or for recovery. */
+    private CompletionStage<BranchOutcome> checkStores(BranchCommand command, String call) {
+        return below(command, call, branches -> all(branches, calls::status)).thenApply(done -> {
+            boolean prepared = done.results().contains(BranchStatus.PREPARED)
+                    || done.found().others().containsValue(BranchStatus.PREPARED);
+            return prepared ? BranchOutcome.UNFINISHED : acknowledge(command, false);
+        });
+    }
+
+    /** Returns the response to a COMMIT for which nothing is left to do in the stores of this instance. */
+    private BranchOutcome acknowledge(BranchCommand command, boolean found) {
+        return incomingCalls.hasVoted(command.transaction(), command.branch())
+                ? BranchOutcome.COMMITTED
                 : evidence.outcome(command, found);
     }
 

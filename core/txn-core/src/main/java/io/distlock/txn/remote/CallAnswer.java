@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.engine.StoreCheck;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.remote.Refusal.Reason;
 import io.distlock.txn.spi.Vote;
@@ -65,7 +66,18 @@ record CallAnswer(String nonce, List<VotedBranch> votes) {
         BranchId first = votes.get(0).branch();
         return first.participant().equals(RemoteParticipant.nameOf(call.audience()))
                 && BranchNumber.isDirectlyBelow(first.branch(), call.branch())
-                && votes.stream().skip(1).allMatch(voted -> voted.branch().isBelow(first.branch()));
+                && votes.stream()
+                        .skip(1)
+                        .map(VotedBranch::branch)
+                        .allMatch(branch -> branch.isBelow(first.branch()) || isStoreCheckOf(call, branch));
+    }
+
+    private static boolean isStoreCheckOf(CallContext call, BranchId branch) {
+        return call.acceptsStoreCheck()
+                && branch.participant().equals(RemoteParticipant.nameOf(call.audience()))
+                && StoreCheck.callOf(branch.branch())
+                        .filter(call.branch()::equals)
+                        .isPresent();
     }
 
     private static VotedBranch voted(TransactionId transaction, String text) {

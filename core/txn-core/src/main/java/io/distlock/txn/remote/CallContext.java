@@ -20,6 +20,9 @@ record CallContext(
     /** No encoding of 16 bytes ends with it, and earlier versions do not interpret a nonce. */
     private static final String FIRST = "_";
 
+    /** Ends the nonce of a caller that accepts a store check. As with {@link #FIRST}, no earlier version can send it. */
+    private static final String ACCEPTS_STORE_CHECK = "-";
+
     /** Starts the nonce of a caller that counts only prepared votes toward its limit of branches. */
     private static final String COUNTS_PREPARED = "__";
 
@@ -34,6 +37,15 @@ record CallContext(
     boolean hasRoomForStores() {
         return nonce.startsWith(COUNTS_PREPARED)
                 || Integer.parseInt(branch.substring(branch.lastIndexOf('.') + 1)) <= EARLY_CALL_MAX;
+    }
+
+    static String markedAsAcceptingStoreCheck(String nonce) {
+        return nonce.substring(0, nonce.length() - 1) + ACCEPTS_STORE_CHECK;
+    }
+
+    /** Whether the response may include a {@link io.distlock.txn.engine.StoreCheck}, which earlier versions reject. */
+    boolean acceptsStoreCheck() {
+        return nonce.endsWith(ACCEPTS_STORE_CHECK);
     }
 
     /** Tells the service that it has no other branch of the transaction, which saves it a query. */

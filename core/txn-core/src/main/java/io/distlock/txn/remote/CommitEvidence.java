@@ -47,7 +47,7 @@ final class CommitEvidence {
      */
     BranchOutcome outcome(BranchCommand commit, boolean foundNow) {
         Optional<String> fingerprint = BranchNumber.storesIn(commit.branch());
-        if (fingerprint.isEmpty()) { // a delivery without a fingerprint has one store
+        if (fingerprint.isEmpty()) { // the delivery has one store, or a store check names its stores
             return wasFound(commit, foundNow) || waitFor(commit).hasLasted(RECOVERY_WAIT)
                     ? BranchOutcome.COMMITTED
                     : BranchOutcome.UNFINISHED;

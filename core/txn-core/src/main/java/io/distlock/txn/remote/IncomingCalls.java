@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,11 +31,13 @@ final class IncomingCalls {
      * A delivery that has voted.
      *
      * @param listed the number by which the decision lists it
+     * @param storeCheck the number of its store check, if it has one
      * @param deadlineNanos by when its transaction had to be decided
      * @param prepared its branches in this service; empty once they are taken
      * @param chosen whether COMMIT has arrived for it, which excludes the other deliveries of its call
      */
-    private record Voted(String listed, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
+    private record Voted(
+            String listed, Optional<String> storeCheck, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
 
         String delivery() {
             return BranchNumber.withoutStores(listed);
@@ -73,8 +76,9 @@ final class IncomingCalls {
     /** The work has ended with a vote. If there are too many the eldest are forgotten, whose branches then wait longer for their decision. */
     synchronized void end(SubordinateTransaction work, long deadlineNanos, List<BranchId> prepared) {
         end(work);
+        Optional<String> storeCheck = work.storeCheck().map(BranchId::branch);
         voted.computeIfAbsent(work.id(), id -> new ArrayList<>(1))
-                .add(new Voted(work.listedBranch().branch(), deadlineNanos, prepared, false));
+                .add(new Voted(work.listedBranch().branch(), storeCheck, deadlineNanos, prepared, false));
         while (voted.size() > votedMax) {
             voted.remove(voted.keySet().iterator().next());
         }
@@ -86,7 +90,7 @@ final class IncomingCalls {
         for (int i = 0; i < deliveries.size(); i++) {
             Voted one = deliveries.get(i);
             if (one.listed().equals(listed)) {
-                deliveries.set(i, new Voted(listed, one.deadlineNanos(), List.of(), true));
+                deliveries.set(i, new Voted(listed, one.storeCheck(), one.deadlineNanos(), List.of(), true));
                 return one.prepared();
             }
         }
@@ -104,7 +108,7 @@ final class IncomingCalls {
     /** Whether this instance took the call, and therefore sees all its stores. */
     synchronized boolean hasVoted(TransactionId transaction, String listed) {
         return voted.getOrDefault(transaction, List.of()).stream()
-                .anyMatch(one -> one.listed().equals(listed));
+                .anyMatch(one -> one.listed().equals(listed) || one.storeCheck().equals(Optional.of(listed)));
     }
 
     /** Whether a branch belongs to a delivery whose deadline has passed, or whose call has committed with another delivery. */

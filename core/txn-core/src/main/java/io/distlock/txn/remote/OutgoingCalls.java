@@ -48,6 +48,8 @@ public final class OutgoingCalls {
         String nonce = CallContext.markedAsCountingPrepared(runtime.nonce());
         if (adopting.isFirstToReach(branch, RemoteParticipant::isService)) {
             nonce = CallContext.markedAsFirst(nonce);
+        } else if (BranchNumber.needsStoreCheck(branch.branch())) {
+            nonce = CallContext.markedAsAcceptingStoreCheck(nonce);
         }
         CallContext context = new CallContext(transaction.id(), branch.branch(), target, now, remaining, nonce);
         return new OutgoingCall(adopting, branch, context, runtime.keys());

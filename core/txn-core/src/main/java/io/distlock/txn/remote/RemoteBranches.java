@@ -134,12 +134,9 @@ public final class RemoteBranches {
             return new JoinResult.Refused(Refusal.of(Reason.DEADLINE_PASSED, transaction));
         }
         String delivery = context.branch() + "." + runtime.delivery();
-        Stores stores = Stores.of(calls);
         SubordinateTransaction work = new SubordinateTransaction(
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(options.service())),
-                stores.areSeveral() && context.hasRoomForStores()
-                        ? BranchNumber.withStores(delivery, stores.fingerprint())
-                        : delivery,
+                withStores(context, delivery),
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());
@@ -147,6 +144,17 @@ public final class RemoteBranches {
             return new JoinResult.Refused(Refusal.of(Reason.ROLLED_BACK, transaction, context.branch()));
         }
         return new JoinResult.Joined(new RemoteBranch(work, context, keys, incomingCalls, runtime.nanoTime()));
+    }
+
+    /** Returns the number that names the stores of this instance, or the delivery if none does. */
+    private String withStores(CallContext context, String delivery) {
+        Stores stores = Stores.of(calls);
+        if (!stores.areSeveral() || !context.hasRoomForStores()) {
+            return delivery;
+        }
+        return context.acceptsStoreCheck()
+                ? BranchNumber.storeCheck(context.branch(), stores.fingerprint())
+                : BranchNumber.withStores(delivery, stores.fingerprint());
     }
 
     /**

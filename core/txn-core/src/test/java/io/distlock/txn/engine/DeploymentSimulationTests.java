@@ -19,6 +19,13 @@ class DeploymentSimulationTests {
                 .run(simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).play());
     }
 
+    @Test
+    void thirdLevelCallKeepsItsDecisionUntilAnInstanceWithItsStoresHasCommitted() {
+        Seeds.first(1)
+                .sometimes(DeploymentScenario.SOMETIMES)
+                .replay(2405, simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).play());
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"UNSEEN_DATABASE_IS_EMPTY", "COPIED_LOG_ABORTS"})
     void deliberateBugIsCaughtAsLostCommit(RemoteBug bug) {

@@ -114,6 +114,13 @@ final class RemoteHistory {
                 listed.containsAll(heard.getOrDefault(commit.transaction(), Set.of())),
                 () -> commit + " lists not all that were heard: " + heard.get(commit.transaction()));
         for (BranchId branch : commit.branches()) {
+            Optional<String> checked = StoreCheck.callOf(branch.branch());
+            if (checked.isPresent()) {
+                require(
+                        listed.stream().anyMatch(number -> parent(number).equals(checked.get())),
+                        () -> branch + " is listed without a delivery of its call");
+                continue;
+            }
             List<BranchId> worked = enlisted.stream()
                     .filter(work -> work.equals(branch)
                             || work.transaction().equals(branch.transaction())
