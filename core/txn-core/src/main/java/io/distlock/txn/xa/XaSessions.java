@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -214,7 +213,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             }
         }
         String known = location;
-        return known != null ? known : DatabaseLocation.digest(UUID.randomUUID().toString());
+        return known != null ? known : DatabaseLocation.digest("unidentified " + name);
     }
 
     private void locate(XaSource.Session session) throws SQLException {
