@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.remote.RemoteCallException;
+import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -212,7 +213,8 @@ class HttpBranchObservationIT {
 
         @Bean
         BulkheadRegistry bulkheads() {
-            return BulkheadRegistry.ofDefaults();
+            return BulkheadRegistry.of(
+                    BulkheadConfig.custom().maxConcurrentCalls(30).build());
         }
 
         @Bean
