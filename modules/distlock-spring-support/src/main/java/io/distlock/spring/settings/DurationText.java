@@ -20,7 +20,11 @@ public final class DurationText {
 
     private static final Pattern SPACES = Pattern.compile("(?U)\\s+");
     private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
-    private static final Pattern DECIMAL = Pattern.compile("(?i)([+-]?\\d+(?:\\.\\d+)?)(ms|s|m|h|d)(?:(?<=m)in)?");
+
+    /** The digits are bounded because {@link BigDecimal} parses them in quadratic time. No duration needs more. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("(?i)([+-]?\\d{1,99}(?:\\.\\d{1,99})?)(ms|s|m|h|d)(?:(?<=m)in)?");
+
     private static final Pattern ZERO = Pattern.compile("[+-]?0+");
 
     private static final Pattern ISO =
