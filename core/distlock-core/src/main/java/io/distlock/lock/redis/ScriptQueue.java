@@ -33,8 +33,8 @@ final class ScriptQueue {
 
     private static final Logger log = LoggerFactory.getLogger(ScriptQueue.class);
 
-    /** Bounds the time for which a script blocks the server. */
-    private static final int BATCH_MAX = 64;
+    /** Small batches let the server run one while the client encodes the next. With large ones, each side waits for the other. */
+    private static final int BATCH_MAX = 8;
 
     private static final int WAITING_MAX = 100_000;
     private static final CompletableFuture<Boolean> PROCEED = CompletableFuture.completedFuture(true);
@@ -97,10 +97,17 @@ final class ScriptQueue {
     }
 
     private void schedule() {
+        if (!trySchedule()) {
+            runTurn(); // the client was shut down, and fails each command
+        }
+    }
+
+    private boolean trySchedule() {
         try {
             executor.execute(this::runTurn);
+            return true;
         } catch (RejectedExecutionException e) {
-            runTurn(); // the client was shut down, and fails each command
+            return false;
         }
     }
 
@@ -116,6 +123,9 @@ final class ScriptQueue {
             if (!ready.isDone()) {
                 var unused = ready.thenRun(this::schedule);
                 return;
+            }
+            if (!turn.isEmpty() && trySchedule()) {
+                return; // the event loop flushes this command first
             }
         }
         endTurn();

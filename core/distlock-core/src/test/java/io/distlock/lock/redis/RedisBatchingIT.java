@@ -78,7 +78,7 @@ class RedisBatchingIT {
         List<Object> grants = answers(inOneTurn(129, this::acquire));
 
         assertThat(grants).hasOnlyElementsOfType(Granted.class);
-        assertThat(calls(redis, "evalsha")).isEqualTo(1 + 3); // the first is the inspection of inOneTurn
+        assertThat(calls(redis, "evalsha")).isEqualTo(1 + 17); // the first is the inspection of inOneTurn
         assertThat(answers(inOneTurn(129, this::release))).containsOnly(ReleaseOutcome.RELEASED);
         assertThat(redis.command("KEYS", "*").lines()).allMatch(key -> key.endsWith(":token"));
     }
