@@ -1,4 +1,4 @@
-# Alerts for applications that use distlock. See docs/operations.md.
+# Alerts for applications that use distlock. See docs/operate/monitoring.md#alerts and docs/operate/runbook.md.
 #
 # Most distlock counters are created by their first event, which increase() misses. The rules therefore also match
 # series that did not exist before.

@@ -1,6 +1,6 @@
 ------------------------------ MODULE RemoteBranches ------------------------------
 (***********************************************************************************)
-(* Branches in other services, see docs/remote-branches.md: what COMMIT lists are  *)
+(* Branches in other services, see docs/reference/remote-branches.md: what COMMIT lists are  *)
 (* deliveries of calls, and what it binds are the participants one level below.    *)
 (* TwoPhaseCommit says what is modelled, what is left out, and the sources.        *)
 (*                                                                                 *)

@@ -24,7 +24,7 @@ class StarterTests {
                 .withNoCause();
 
         assertThat(output)
-                .contains("APPLICATION FAILED TO START", MESSAGE, "docs/spring-boot-3.md")
+                .contains("APPLICATION FAILED TO START", MESSAGE, "docs/develop/spring-boot-3.md")
                 .doesNotContain("ClassNotFoundException", "NoClassDefFoundError");
     }
 

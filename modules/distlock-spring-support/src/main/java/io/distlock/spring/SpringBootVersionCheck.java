@@ -31,7 +31,7 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
                     "The distlock starters support Spring Boot 4.0 to 4.2, but this application runs on Spring Boot %s."
                             .formatted(version),
                     "Upgrade to Spring Boot 4, or remove the distlock starters. On Spring Boot 3.5, use distlock-core for"
-                            + " locks and ShedLock jobs, as described in docs/spring-boot-3.md.");
+                            + " locks and ShedLock jobs, as described in docs/develop/spring-boot-3.md.");
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the benchmarks whose names are given, or all except {@code soak}: {@code redis zookeeper --rounds=7 --seconds=2}. Each starts its
- * own servers. {@link Arguments} lists the options. See docs/benchmarks.md.
+ * own servers. {@link Arguments} lists the options. See docs/contributing/benchmarks.md.
  */
 public final class Benchmarks {
 

@@ -21,7 +21,7 @@ class ArchitecturePageTests {
 
     @Test
     void namesExist() {
-        Page page = Page.read(Repository.ROOT.resolve("docs/architecture.md"));
+        Page page = Page.read(Repository.ROOT.resolve("docs/contributing/architecture.md"));
 
         assertThat(page.codes()).filteredOn(name -> !exists(name)).isEmpty();
     }

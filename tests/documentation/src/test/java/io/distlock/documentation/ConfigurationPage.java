@@ -12,10 +12,11 @@ final class ConfigurationPage {
             # Configuration
 
             This page is generated from the starters' configuration metadata, which also provides IDE completion.
-            For context, see [locks](locks.md), [transactions](transactions.md), [XA](xa.md) and [consensus](consensus.md).
+            For context, see [locks](../locks/guide.md), [transactions](../transactions/guide.md), [JTA](../transactions/jta.md) and
+            [consensus](../locks/consensus.md).
             Write durations as `5s`, `500ms` or ISO-8601. A bare number means milliseconds and logs a warning.
             Booleans accept `true`/`false`, `yes`/`no`, `on`/`off` and `1`/`0`; empty means the default. Comma-separated values
-            also accept YAML lists. See [strict mode](production-checklist.md#strict-mode) for unknown properties.
+            also accept YAML lists. See [strict mode](strict-mode.md) for unknown properties.
             """;
 
     private static final String MAP = "java.util.Map<java.lang.String,";

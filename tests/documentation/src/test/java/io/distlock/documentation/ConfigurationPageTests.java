@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The page of all properties is what the metadata says today. */
 class ConfigurationPageTests {
 
-    private static final Path FILE = Repository.ROOT.resolve("docs/configuration.md");
+    private static final Path FILE = Repository.ROOT.resolve("docs/reference/configuration.md");
 
     @Test
     void isUpToDate() throws IOException {

@@ -8,25 +8,45 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Sources, builds and scripts name only pages that exist, by their path from the root or from {@code docs}. */
+/** Sources, messages, builds and scripts name only pages and headings that exist, by the end of their path. */
 class PageNameTests {
 
-    private static final Pattern NAME = Pattern.compile("[\\w-]+(?:[/.][\\w-]+)*\\.md\\b");
+    private static final Pattern NAME = Pattern.compile("([\\w-]+(?:[/.][\\w-]+)*\\.md)\\b(?:#([\\w-]+))?");
+    private static final List<Page> PAGES = Repository.pages();
 
     @Test
-    void namedPagesExist() {
-        List<Path> pages = Repository.pages().stream()
-                .map(page -> Repository.ROOT.relativize(page.file()))
-                .toList();
-
+    void namedPagesAndHeadingsExist() {
         List<String> dead = Repository.code().stream()
                 .flatMap(file -> NAME.matcher(Repository.read(file))
                         .results()
-                        .map(MatchResult::group)
-                        .filter(name -> pages.stream().noneMatch(page -> page.endsWith(name)))
-                        .map(name -> Repository.ROOT.relativize(file) + " names " + name))
+                        .filter(name -> !exists(name))
+                        .map(name -> Repository.ROOT.relativize(file) + " names " + name.group()))
                 .toList();
 
         assertThat(dead).isEmpty();
+    }
+
+    @Test
+    void onlyTheUpgradePageAndTheChangelogNameReleases() {
+        List<String> releases = Pattern.compile("(?m)^[0-9a-f]{7}")
+                .matcher(Repository.read(Repository.ROOT.resolve("tests/compatibility/baselines")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+
+        List<Path> pages = PAGES.stream()
+                .map(Page::file)
+                .filter(file -> releases.stream().anyMatch(Repository.read(file)::contains))
+                .map(Repository.ROOT::relativize)
+                .toList();
+
+        assertThat(pages).containsExactlyInAnyOrder(Path.of("CHANGELOG.md"), Path.of("docs/operate/upgrading.md"));
+    }
+
+    private static boolean exists(MatchResult name) {
+        String anchor = name.group(2);
+        return PAGES.stream()
+                .filter(page -> Repository.ROOT.relativize(page.file()).endsWith(name.group(1)))
+                .anyMatch(page -> anchor == null || page.hasAnchor(anchor));
     }
 }

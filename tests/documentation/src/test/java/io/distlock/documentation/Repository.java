@@ -31,7 +31,7 @@ public final class Repository {
 
     /** What is no page, and may name one: sources, builds and scripts. */
     static List<Path> code() {
-        return files(path -> path.toString().matches(".*\\.(java|xml|ya?ml|tla|lua|sql|properties)")
+        return files(path -> path.toString().matches(".*\\.(java|kt|js|xml|ya?ml|tla|lua|sql|properties)")
                         || path.startsWith(ROOT.resolve("tests/compatibility"))
                         || path.startsWith(ROOT.resolve(".ci")))
                 .toList();

@@ -30,9 +30,10 @@ class TranslationTests {
 
     static Stream<Twins> twins() {
         Path docs = Repository.ROOT.resolve("docs");
+        Path chinese = docs.resolve("zh-CN");
         Stream<Twins> pages = Repository.pages().stream()
-                .filter(page -> page.file().startsWith(docs.resolve("zh-CN")))
-                .map(page -> new Twins(Page.read(docs.resolve(page.file().getFileName())), page));
+                .filter(page -> page.file().startsWith(chinese))
+                .map(page -> new Twins(Page.read(docs.resolve(chinese.relativize(page.file()))), page));
         return Stream.concat(pages, Stream.of(twins("README.md", "README.zh-CN.md")));
     }
 

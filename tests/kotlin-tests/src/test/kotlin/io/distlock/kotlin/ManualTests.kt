@@ -10,7 +10,7 @@ class ManualTests {
     @Test
     fun kotlinSnippetsAreCompiled() {
         val sources = File("src/test/kotlin").walk().filter { it.isFile }.map { it.readLines().joinToString("\n") }.toList()
-        val page = File("../../docs/kotlin.md").readLines().joinToString("\n")
+        val page = File("../../docs/locks/kotlin.md").readLines().joinToString("\n")
 
         val snippets = Regex("(?s)```kotlin\n(.*?)\n```").findAll(page).map { it.groupValues[1] }.toList()
 

@@ -1,5 +1,5 @@
 /**
- * Branches in other services: the protocol between a caller and a callee, without any transport; see {@code docs/remote-branches.md}.
+ * Branches in other services: the protocol between a caller and a callee, without any transport; see {@code docs/reference/remote-branches.md}.
  *
  * <p>API: {@link RemoteBranches}, {@link RemoteParticipant}, {@link RemoteOptions}, {@link RemoteRuntime}, {@link RemoteCalls}, {@link
  * RemoteKeys}; the rest may change.

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The test vectors of docs/remote-branches.md, which somebody else's implementation relies on. */
+/** The test vectors of docs/reference/remote-branches.md, which somebody else's implementation relies on. */
 class RemoteBranchesPageTests {
 
     private static final TransactionId TRANSACTION = TransactionId.parse("00000000000000a1-00000000000000b2-1f");
@@ -47,7 +47,7 @@ class RemoteBranchesPageTests {
             Instant.ofEpochMilli(1_795_411_230_000L),
             "EBESExQVFhcYGRobHB0eHw");
 
-    private final Path page = Path.of("../../docs/remote-branches.md");
+    private final Path page = Path.of("../../docs/reference/remote-branches.md");
 
     @Test
     void pageShowsWhatIsSent() throws IOException {

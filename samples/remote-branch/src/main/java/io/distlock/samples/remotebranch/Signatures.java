@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Signs and verifies headers with the secret that all services share, see docs/remote-branches.md. Thread-safe. */
+/** Signs and verifies headers with the secret that all services share, see docs/reference/remote-branches.md. Thread-safe. */
 final class Signatures {
 
     private final String keyId;

@@ -1,4 +1,4 @@
-/** A service that takes part in distributed transactions, implemented from docs/remote-branches.md with HTTP and HMAC. */
+/** A service that takes part in distributed transactions, implemented from docs/reference/remote-branches.md with HTTP and HMAC. */
 @NullMarked
 package io.distlock.samples.remotebranch;
 

@@ -43,7 +43,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
-/** The migration recipe of {@code lock-recipes.md}: two instances of each release, with their own clients, on one Redis server. */
+/** The migration recipe of {@code docs/locks/migrating.md}: two instances of each release, with their own clients, on one Redis server. */
 class RollingMigrationIT {
 
     private static final String SKU = "sku-1";

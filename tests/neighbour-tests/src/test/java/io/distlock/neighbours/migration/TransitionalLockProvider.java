@@ -5,7 +5,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
-/** The provider that {@code lock-recipes.md} shows for the first release of a migration from ShedLock. */
+/** The provider that {@code docs/locks/migrating.md} shows for the first release of a migration from ShedLock. */
 record TransitionalLockProvider(LockProvider first, LockProvider second) implements LockProvider {
 
     @Override
