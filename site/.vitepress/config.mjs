@@ -1,0 +1,87 @@
+import fs from 'node:fs';
+import {defineConfig} from 'vitepress';
+
+const base = process.env.SITE_BASE;
+
+/** Returns the chapters that a front page lists. */
+function chapters(frontPage) {
+    const text = fs.readFileSync(new URL(`../pages/${frontPage}`, import.meta.url), 'utf8');
+    return text.split(/^## /m).slice(1).map(chapter => ({
+        text: chapter.slice(0, chapter.indexOf('\n')),
+        collapsed: false,
+        items: [...chapter.matchAll(/^- \[(.+?)]\((.+?)\.md\)(（英文）)?/gm)].map(([, title, link, english]) => ({
+            text: title + (english ?? ''),
+            link: link.replace(/index$/, ''),
+        })),
+    }));
+}
+
+/** Splits names such as distlock.txn.lock-wait at their punctuation, and Chinese text into words. Also runs in the browser. */
+function tokenize(text) {
+    const words = new Intl.Segmenter('zh', {granularity: 'word'}).segment(text.replace(/[._:]/g, ' '));
+    return [...words].filter(word => word.isWordLike).map(word => word.segment);
+}
+
+function renderBlocks(markdown) {
+    const rules = markdown.renderer.rules;
+    const fence = rules.fence;
+    rules.fence = (tokens, index, ...rest) => tokens[index].info === 'mermaid'
+        ? `<Diagram source="${encodeURIComponent(tokens[index].content)}"/>`
+        : fence(tokens, index, ...rest);
+    // Indented blocks look like fenced ones.
+    rules.code_block = fence;
+}
+
+const javadoc = {text: 'Javadoc', link: '/api/index.html', target: '_self', noIcon: true};
+
+export default defineConfig({
+    title: 'distlock',
+    description: 'Distributed locks, distributed transactions and consensus for Spring Boot',
+    base,
+    srcDir: 'pages',
+    head: [['link', {rel: 'icon', href: 'data:,'}]],
+    markdown: {
+        // As on GitHub: the same anchors, and braces are plain text.
+        anchor: {slugify: title => title.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-')},
+        attrs: {disable: true},
+        config: renderBlocks,
+    },
+    locales: {
+        root: {label: 'English', lang: 'en', themeConfig: {sidebar: chapters('index.md')}},
+        'zh-CN': {
+            label: '简体中文',
+            lang: 'zh-CN',
+            themeConfig: {
+                sidebar: chapters('zh-CN/index.md'),
+                outline: {level: [2, 3], label: '本页目录'},
+                docFooter: {prev: '上一页', next: '下一页'},
+                sidebarMenuLabel: '目录',
+                returnToTopLabel: '回到顶部',
+            },
+        },
+    },
+    themeConfig: {
+        nav: [javadoc],
+        outline: {level: [2, 3]},
+        // Not every page has a translation. Those that do link to it themselves.
+        i18nRouting: false,
+        search: {
+            provider: 'local',
+            options: {
+                detailedView: true,
+                miniSearch: {options: {tokenize}, searchOptions: {combineWith: 'AND', fuzzy: false}},
+                locales: {
+                    'zh-CN': {
+                        translations: {
+                            button: {buttonText: '搜索', buttonAriaLabel: '搜索'},
+                            modal: {
+                                noResultsText: '中文页面中没有找到',
+                                footer: {selectText: '选择', navigateText: '切换', closeText: '关闭'},
+                            },
+                        },
+                    },
+                },
+            },
+        },
+    },
+});
