@@ -31,7 +31,7 @@
 #   export DISTLOCK_CONSENSUS_NODES_B_URL=redis://localhost:6382
 #   export DISTLOCK_CONSENSUS_NODES_C_URL=redis://localhost:6383
 #
-# The shop always starts its own. All ports are open to this machine alone: none of the servers but the databases asks for a password.
+# All ports are open to this machine alone: none of the servers but the databases asks for a password.
 
 x-postgres: &postgres
   image: postgres:18

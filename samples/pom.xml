@@ -22,7 +22,6 @@
     <module>reservation</module>
     <module>transfer</module>
     <module>microservices</module>
-    <module>shop</module>
     <module>jms-jpa</module>
     <module>remote-branch</module>
   </modules>

@@ -28,8 +28,17 @@
     </dependency>
     <dependency>
       <groupId>io.distlock</groupId>
-      <artifactId>shop</artifactId>
-      <version>${project.version}</version>
+      <artifactId>txn-jdbc-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-restclient</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

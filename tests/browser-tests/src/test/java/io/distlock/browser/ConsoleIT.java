@@ -12,6 +12,7 @@ import com.microsoft.playwright.Page.GetByRoleOptions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.distlock.devservers.FreePorts;
+import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -87,7 +88,7 @@ class ConsoleIT {
                 "--distlock.lease-time=30s",
                 "--distlock.redis.command-timeout=30s",
                 "--spring.data.redis.timeout=30s",
-                // this and the next: the other sample has them on the class path
+                // this and the next: other tests need them on the class path
                 "--distlock.txn.enabled=false",
                 "--spring.autoconfigure.exclude=org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")) {
             MatchResult ports = quickstart.awaitOutput(
@@ -130,34 +131,33 @@ class ConsoleIT {
 
     @Test
     void transactionThatHangsIsFoundAndAnotherAborted() throws Exception {
-        try (SampleProcess shop = SampleProcess.start(
-                "shop",
-                "io.distlock.samples.shop.demo.ShopDemo",
-                "--shop.orders=1",
-                "--shop.chaos=0",
-                "--shop.port=" + FreePorts.nextRow(3))) {
-            MatchResult payment = shop.awaitOutput("payment +port (\\d+), process (\\d+)");
-            String order = "http://localhost:"
-                    + shop.awaitOutput("localhost:(\\d+)/reviewed-orders").group(1);
+        int port = FreePorts.nextRow(2);
+        String order = "http://localhost:" + port;
+        String prepared = "http://localhost:%d/actuator/transactions".formatted(port + 1);
+        try (PostgresServer database = PostgresServer.start();
+                SampleProcess orders = startService("order", port, database, port);
+                SampleProcess payments = startService("payment", port + 1, database, port)) {
+            orders.awaitOutput(ReviewedOrders.STARTED);
+            payments.awaitOutput(ReviewedOrders.STARTED);
             Locator dialog = page.getByRole(AriaRole.DIALOG);
 
-            call("POST", order + "/reviewed-orders?customer=c-1&sku=chair&pieces=2&seconds=600");
+            call("POST", order + "/orders/chair");
+            awaitInDoubt(prepared, true);
             page.navigate(order + "/actuator/distlock#transactions");
             page.getByRole(AriaRole.LINK, named("OrderService.placeWithReview")).click();
-            assertThat(dialog.getByRole(AriaRole.TABLE)).containsText("inventory");
+            assertThat(dialog.getByRole(AriaRole.TABLE)).containsText("payment");
             page.getByRole(AriaRole.BUTTON, named("Resolve")).click();
             page.getByLabel("Reason").fill("the customer has called");
             page.getByRole(AriaRole.BUTTON, named("Abort transaction")).click();
             assertThat(page.getByText("ABORT was recorded")).isVisible();
+            awaitInDoubt(prepared, false);
+            call("POST", order + "/orders/chair/approval");
 
-            String prepared = "http://localhost:%s/actuator/transactions".formatted(payment.group(1));
-            await().atMost(TestTimeout.LIMIT)
-                    .until(() -> !call("GET", prepared).body().contains("\"in-doubt\""));
-            call("POST", order + "/reviewed-orders?customer=c-2&sku=table&pieces=1&seconds=20");
-            await().atMost(TestTimeout.LIMIT)
-                    .until(() -> call("GET", prepared).body().contains("\"in-doubt\""));
-            signal("STOP", payment.group(2));
+            call("POST", order + "/orders/table");
+            orders.awaitOutput("table awaits approval");
+            signal("STOP", payments);
             try {
+                call("POST", order + "/orders/table/approval");
                 page.navigate(order + "/actuator/distlock?again#transactions");
                 Locator hanging = page.getByRole(AriaRole.LISTITEM)
                         .filter(new Locator.FilterOptions().setHasText("payment has not confirmed the commit"));
@@ -166,14 +166,43 @@ class ConsoleIT {
                 page.setViewportSize(1180, 1400);
                 dialog.screenshot(new Locator.ScreenshotOptions().setPath(IMAGES.resolve("console-transaction.png")));
             } finally {
-                signal("CONT", payment.group(2));
+                signal("CONT", payments);
             }
         }
     }
 
+    private static SampleProcess startService(String name, int port, PostgresServer database, int orderPort)
+            throws IOException {
+        database.createDatabase(name + "_db");
+        return SampleProcess.start(
+                name,
+                ReviewedOrders.class.getName(),
+                "--server.address=localhost",
+                "--server.port=" + port,
+                "--spring.application.name=" + name,
+                "--spring.datasource.url=" + database.jdbcUrl(name + "_db"),
+                "--spring.datasource.username=" + database.username(),
+                "--distlock.enabled=false",
+                "--distlock.initialize-schema=always",
+                "--distlock.txn.services=order,payment",
+                "--distlock.txn.secret=" + "0123456789abcdef".repeat(4),
+                "--distlock.txn.http.targets.order.url=http://localhost:" + orderPort,
+                "--distlock.txn.http.targets.payment.url=http://localhost:" + (orderPort + 1),
+                "--distlock.txn.recovery.interval=1s",
+                "--distlock.txn.shutdown-timeout=1s",
+                "--management.endpoints.web.exposure.include=transactions,distlock",
+                "--management.endpoint.transactions.access=unrestricted");
+    }
+
+    private static void awaitInDoubt(String endpoint, boolean expected) {
+        await().atMost(TestTimeout.LIMIT).until(() -> call("GET", endpoint).body().contains("\"in-doubt\"") == expected);
+    }
+
     /** A process that is stopped keeps its connections and does not answer. */
-    private static void signal(String name, String process) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-" + name, process).start().waitFor())
+    private static void signal(String name, SampleProcess process) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
                 .isZero();
     }
 

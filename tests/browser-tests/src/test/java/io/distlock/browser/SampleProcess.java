@@ -20,7 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A sample in a JVM of its own, as samples have settings of the same name. Not thread-safe. */
+/** A sample or a test application in its own JVM, isolated from the settings of other samples. Not thread-safe. */
 final class SampleProcess implements AutoCloseable {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -36,7 +36,7 @@ final class SampleProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /** @param sample name of its folder */
+    /** Starts a main class. Of the samples, only the one in the folder of this name is on its class path. */
     static SampleProcess start(String sample, String mainClass, String... arguments) throws IOException {
         JavaCommand command = JavaCommand.of(mainClass);
         String classPath = Arrays.stream(command.classPath().split(File.pathSeparator))
@@ -49,6 +49,10 @@ final class SampleProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         return new SampleProcess(output, builder.start());
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     /** Waits until the sample has printed this. */
