@@ -6,7 +6,7 @@
 
   <groupId>io.distlock</groupId>
   <artifactId>distlock-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>distlock</name>
@@ -57,13 +57,16 @@
   </modules>
 
   <properties>
+    <!-- the version of every module; a release overrides it with -Drevision -->
+    <revision>0.1.0-SNAPSHOT</revision>
+
     <!-- who publishes this, where its page is, and its repository for git: Maven Central asks for them, so the profile "release" does -->
     <publisher.name/>
     <publisher.email/>
     <publisher.url/>
     <publisher.scm/>
 
-    <!-- modules without code set it to "package": Maven Central wants Javadoc of them too, and takes an empty jar -->
+    <!-- modules without public API set it to "package": Maven Central wants Javadoc of them too, and takes an empty jar -->
     <empty-javadoc.phase>none</empty-javadoc.phase>
 
     <!-- builds of applications that have nothing but a starter; CI runs them -->
@@ -485,6 +488,17 @@
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.3.1</version>
+          <configuration>
+            <!-- Maven Central requires sources even of the starters that have none -->
+            <forceCreation>true</forceCreation>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -492,6 +506,30 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
+            <!-- the packages whose description says "Internal:", without their subpackages; PublishedModulesTests checks the list -->
+            <excludePackageNames>
+              io.distlock.concurrent,
+              io.distlock.jdbc,
+              io.distlock.lock.interceptor,
+              io.distlock.lock.interceptor.call,
+              io.distlock.lock.interceptor.operation,
+              io.distlock.lock.interceptor.optimistic,
+              io.distlock.lock.interceptor.reactive,
+              io.distlock.lock.interceptor.session,
+              io.distlock.lock.rules,
+              io.distlock.spring,
+              io.distlock.spring.jdbc,
+              io.distlock.spring.proxy,
+              io.distlock.spring.settings,
+              io.distlock.spring.web,
+              io.distlock.spring.zookeeper,
+              io.distlock.txn.autoconfigure.incoming,
+              io.distlock.txn.autoconfigure.interceptor,
+              io.distlock.txn.autoconfigure.local,
+              io.distlock.txn.autoconfigure.synchronization,
+              io.distlock.txn.job,
+              io.distlock.txn.log
+            </excludePackageNames>
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
@@ -579,6 +617,30 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- consumers cannot see this build's command line, so installed and deployed POMs contain the version and the publisher as values -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.10.1</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <pomElements>
+            <url>resolve</url>
+            <developers>resolve</developers>
+            <scm>resolve</scm>
+          </pomElements>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
@@ -630,6 +692,10 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <plugin>
+            <!-- an IDE shows the Javadoc from the sources -->
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
           <plugin>
             <artifactId>maven-resources-plugin</artifactId>
             <executions>
@@ -734,16 +800,6 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <configuration>
-              <forceCreation>true</forceCreation>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <artifactId>maven-jar-plugin</artifactId>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.distlock</groupId>
     <artifactId>distlock-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -16,6 +16,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.jdbc</automatic.module.name>
+    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencies>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.distlock</groupId>
     <artifactId>distlock-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -112,24 +112,13 @@
         <!-- publishes it without its parent: who imports it gets versions of ours, and of nothing else -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.10.1</version>
         <configuration>
           <flattenMode>bom</flattenMode>
-          <updatePomFile>true</updatePomFile>
-          <outputDirectory>${project.build.directory}</outputDirectory>
           <pomElements>
             <dependencies>remove</dependencies>
             <properties>remove</properties>
           </pomElements>
         </configuration>
-        <executions>
-          <execution>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>flatten</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

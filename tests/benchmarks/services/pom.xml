@@ -5,7 +5,7 @@
 
   <groupId>io.distlock</groupId>
   <artifactId>services</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1</version> <!-- never installed, and independent of distlock's version -->
   <packaging>pom</packaging>
   <description>Resolves the class paths for the script "run"; not part of the main build</description>
 

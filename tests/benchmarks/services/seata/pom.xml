@@ -12,7 +12,7 @@
 
   <groupId>io.distlock</groupId>
   <artifactId>services-seata</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1</version> <!-- never installed, and independent of distlock's version -->
   <packaging>pom</packaging>
   <description>Class path of the Seata contenders</description>
 

@@ -3,7 +3,10 @@ package io.distlock.documentation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -47,6 +50,49 @@ class PublishedModulesTests {
         assertThat(Repository.pom(group))
                 .contains(
                         "<maven.deploy.skip>true</maven.deploy.skip>", "<maven.install.skip>true</maven.install.skip>");
+    }
+
+    @Test
+    void everyModuleTakesItsVersionFromTheProperty() {
+        assertThat(Repository.modules())
+                .as("modules whose parent's version is not ${revision}")
+                .allMatch(module -> first("<version>(.*?)</version>", Repository.pom(module))
+                        .equals("${revision}"));
+    }
+
+    @Test
+    void pagesNameTheDefaultVersion() {
+        Pattern dependency =
+                Pattern.compile("<groupId>io.distlock</groupId>\\s*<artifactId>.*</artifactId>\\s*<version>(.*)</version>");
+
+        List<String> versions = Repository.pages().stream()
+                .flatMap(page ->
+                        dependency.matcher(Repository.read(page.file())).results())
+                .map(result -> result.group(1))
+                .toList();
+
+        assertThat(versions).containsOnly(first("<revision>(.*?)</revision>", PARENT));
+    }
+
+    @Test
+    void javadocExcludesExactlyTheInternalPackages() {
+        List<String> internal = Repository.publishedPackages().stream()
+                .map(Repository::read)
+                .filter(description -> description.contains("<p>Internal:"))
+                .map(description -> first("(?m)^package (.*?);", description))
+                .toList();
+
+        String excluded = first("<excludePackageNames>(.*?)</excludePackageNames>", PARENT);
+
+        assertThat(excluded.strip().split(",\\s*", -1))
+                .as("excludePackageNames in the parent POM")
+                .containsExactlyInAnyOrderElementsOf(internal);
+    }
+
+    private static String first(String regex, String text) {
+        Matcher matcher = Pattern.compile(regex, Pattern.DOTALL).matcher(text);
+        assertThat(matcher.find()).as(regex).isTrue();
+        return matcher.group(1);
     }
 
     /** Those that "-Dpublished" builds. */
