@@ -27,7 +27,7 @@ public final class Printable {
                 printable.appendCodePoint(c);
             }
         });
-        return text.length() > lengthMax ? printable + "..." : printable.toString();
+        return text.codePointCount(0, text.length()) > lengthMax ? printable + "..." : printable.toString();
     }
 
     /** What a failure says, what the first of its causes says, and where that was thrown, unless that is inside the JDK. */

@@ -22,6 +22,13 @@ class PrintableTests {
     }
 
     @Test
+    void supplementaryCharactersCountOnce() {
+        String text = Character.toString(0x20000).repeat(3);
+
+        assertThat(Printable.of(text, 3)).isEqualTo(text);
+    }
+
+    @Test
     void failureIsToldWithItsFirstCauseAndPlace() {
         Exception failure =
                 new IllegalStateException("confirm failed", new RuntimeException(new Exception("no\nstock")));

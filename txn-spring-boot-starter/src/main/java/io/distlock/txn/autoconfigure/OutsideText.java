@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.txn.Printable;
+
 /** Makes text that may come from users, such as the message of an exception, fit for one line: escaped, and cut where it is long. */
 public final class OutsideText {
 
@@ -8,20 +10,6 @@ public final class OutsideText {
     private OutsideText() {}
 
     public static String of(Object text) {
-        String whole = String.valueOf(text);
-        StringBuilder printable = new StringBuilder();
-        whole.codePoints().limit(LENGTH_MAX).forEach(c -> {
-            int type = Character.getType(c);
-            if (Character.isISOControl(c)
-                    || type == Character.FORMAT
-                    || type == Character.SURROGATE
-                    || type == Character.LINE_SEPARATOR
-                    || type == Character.PARAGRAPH_SEPARATOR) {
-                printable.append("\\u%04x".formatted(c));
-            } else {
-                printable.appendCodePoint(c);
-            }
-        });
-        return whole.codePointCount(0, whole.length()) > LENGTH_MAX ? printable + "..." : printable.toString();
+        return Printable.of(String.valueOf(text), LENGTH_MAX);
     }
 }
