@@ -28,7 +28,7 @@ public final class JoinedPool {
     }
 
     /**
-     * Opens the sessions in which a participant completes and lists branches. Opening one throws {@link SQLFeatureNotSupportedException}
+     * Opens the sessions in which a participant completes and lists branches. Opening one throws {@link java.sql.SQLFeatureNotSupportedException}
      * for another database.
      */
     public static XaSource sessionsOf(Callable<Connection> connections) {
