@@ -64,7 +64,8 @@ jobs:
         run: |
           options=()
           [[ $GITHUB_REF_NAME != *-* ]] || options+=(--prerelease)
+          changelog=CHANGELOG.md
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag "${options[@]}" \
-            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/$changelog)."
         env:
           GH_TOKEN: ${{ github.token }}
