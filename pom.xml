@@ -506,6 +506,8 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
+            <!-- on the module path, Tomcat and the Servlet API would export the same packages -->
+            <legacyMode>true</legacyMode>
             <!-- the packages whose description says "Internal:", without their subpackages; PublishedModulesTests checks the list -->
             <excludePackageNames>
               io.distlock.concurrent,
