@@ -15,7 +15,7 @@ enum SqlEffect {
             words("insert update delete merge replace truncate create alter drop copy load");
 
     /** Words that make a query lock, write, or run further statements. */
-    private static final Set<String> NOT_IN_READS = words("insert update delete merge into share next nextval");
+    private static final Set<String> NOT_IN_READS = words("insert update delete merge into share nextval");
 
     /** Keywords, types and built-in functions without side effects, which a parenthesis may follow. */
     private static final Set<String> BEFORE_PARENTHESIS = words(
@@ -26,7 +26,11 @@ enum SqlEffect {
             abs array_agg avg cast ceil char_length coalesce concat concat_ws convert count curdate current_database current_schema
             current_timestamp database date date_add date_format date_sub date_trunc datediff day dense_rank extract find_in_set floor
             greatest group_concat if ifnull instr json_extract lag lead least left length locate lower max min month now nullif
-            position rank replace right round row_number string_agg substr substring sum to_char trim upper version year""");
+            position rank replace right round row_number string_agg substr substring sum to_char trim upper version year
+            array_to_string bool_and bool_or ceiling character_length date_part from_unixtime hour json_agg json_arrayagg
+            json_build_object json_contains json_object json_unquote jsonb_agg jsonb_build_object lpad ltrim md5 minute mod power
+            rpad rtrim split_part sqrt str_to_date substring_index timestampadd timestampdiff to_date to_timestamp trunc
+            unix_timestamp unnest""");
 
     static SqlEffect of(String sql) {
         String previous = null;
@@ -36,7 +40,7 @@ enum SqlEffect {
         int at = 0;
         while (at < sql.length()) {
             char c = sql.charAt(at);
-            int end = endOfToken(sql, at);
+            int end = "escape".equals(previous) && isLoneBackslash(sql, at) ? at + 3 : endOfToken(sql, at);
             if (end < 0) {
                 return UNKNOWN;
             }
@@ -53,6 +57,7 @@ enum SqlEffect {
             }
             if (ended
                     || (word != null && NOT_IN_READS.contains(word))
+                    || ("next".equals(previous) && "value".equals(word))
                     || (c == '(' && previous != null && !BEFORE_PARENTHESIS.contains(previous))) {
                 return UNKNOWN;
             }
@@ -75,7 +80,7 @@ enum SqlEffect {
         char c = sql.charAt(start);
         if (c == '\'' || c == '"' || c == '`') {
             int close = sql.indexOf(c, start + 1);
-            return close < 0 || sql.charAt(close - 1) == '\\' ? -1 : close + 1;
+            return close < 0 || isEscaped(sql, close) ? -1 : close + 1;
         }
         if (sql.startsWith("/*", start)) {
             int close = sql.indexOf("*/", start + 2);
@@ -98,6 +103,19 @@ enum SqlEffect {
             end++;
         }
         return end;
+    }
+
+    private static boolean isEscaped(String sql, int at) {
+        int start = at;
+        while (sql.charAt(start - 1) == '\\') {
+            start--;
+        }
+        return (at - start) % 2 == 1;
+    }
+
+    /** Where a backslash escapes the quote, a longer literal is no valid escape character, so the statement fails. */
+    private static boolean isLoneBackslash(String sql, int at) {
+        return sql.startsWith("'\\'", at) && !sql.startsWith("'", at + 3);
     }
 
     private static boolean isWordPart(char c) {

@@ -20,6 +20,10 @@ class SqlEffectTests {
                 "-- a delete marker\nSELECT * FROM item WHERE note = 'it''s an update; f(x)'",
                 "(SELECT a FROM b) UNION (SELECT \"update\" FROM `insert`)",
                 "WITH recent AS (SELECT * FROM purchase) SELECT max(id) FROM recent",
+                "select i.sku from item i where i.sku like ? escape '\\' order by i.sku",
+                "select i.sku from item i where i.sku like replace(?,'\\\\','\\\\\\\\')",
+                "SELECT sku FROM item OFFSET ? ROWS FETCH NEXT ? ROWS ONLY",
+                "SELECT unix_timestamp(sold), to_date(?, 'YYYY'), mod(free, 2), jsonb_agg(sku) FROM item",
                 "SHOW lock_timeout"
             })
     void plainRead(String sql) {
@@ -41,6 +45,9 @@ class SqlEffectTests {
                 "WITH gone AS (DELETE FROM item RETURNING *) SELECT * FROM gone",
                 "SELECT 1; TRUNCATE item",
                 "SELECT 'a\\'', reserve(1), '\\''",
+                "SELECT 'a\\\\\\'', reserve(1), '\\''",
+                "SELECT sku LIKE ? ESCAPE '\\'', reserve(1), '\\''",
+                "SELECT NEXT VALUE FOR ids",
                 "SELECT $$'$$, reserve(1), $$'$$",
                 "SELECT 1 /*! , reserve(1) */",
                 "SELECT 1--reserve(1)",
