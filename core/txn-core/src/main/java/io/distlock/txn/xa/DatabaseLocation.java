@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Identifies a database on a running server, whichever address or role reaches it. Unlike {@link BranchScope}, it distinguishes copies and
- * databases of the same name on different servers, and it may change with a restart. Stateless.
+ * databases of the same name on different servers, and it may change with a restart. A PostgreSQL schema counts as a database, because
+ * services often have one each. Stateless.
  */
 final class DatabaseLocation {
 
@@ -38,7 +39,10 @@ final class DatabaseLocation {
         try {
             if (product.equals("PostgreSQL")) {
                 return connection.getCatalog()
-                        + values(connection, "SELECT extract(epoch FROM pg_postmaster_start_time())::text", 1);
+                        + values(
+                                connection,
+                                "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', current_schema())",
+                                1);
             }
             if (product.equals("MySQL") || product.equals("MariaDB")) {
                 return connection.getCatalog()
