@@ -10,6 +10,7 @@ final class BorrowedConnection {
 
     private final Connection connection;
     private final boolean originalAutoCommit;
+    private final Namespace namespace;
 
     private boolean autoCommit;
     private @Nullable Boolean originalReadOnly;
@@ -21,6 +22,7 @@ final class BorrowedConnection {
         this.connection = connection;
         this.originalAutoCommit = autoCommit;
         this.autoCommit = autoCommit;
+        this.namespace = new Namespace(connection);
     }
 
     static BorrowedConnection of(Connection connection) throws SQLException {
@@ -34,6 +36,10 @@ final class BorrowedConnection {
 
     Connection connection() {
         return connection;
+    }
+
+    Namespace namespace() {
+        return namespace;
     }
 
     boolean originalAutoCommit() {
@@ -82,6 +88,11 @@ final class BorrowedConnection {
 
     /** Requires that no transaction is open, because a change of the commit mode would commit it. */
     void restore() throws SQLException {
+        if (namespace.wasChanged()) {
+            setAutoCommit(true);
+            namespace.mayHaveRolledBack();
+            namespace.select(null, null);
+        }
         setAutoCommit(originalAutoCommit);
         setIsolation(null);
         setReadOnly(null);

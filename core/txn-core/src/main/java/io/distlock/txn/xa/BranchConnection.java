@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,15 +60,15 @@ final class BranchConnection implements XaBranch.Release {
     }
 
     /** @param owner describes the transaction */
-    void requireUsable(Object owner) throws SQLException {
+    void requireUsable(Object owner, Transaction transaction) throws SQLException {
         if (isBack()) {
             throw new SQLException("Connection of %s has ended with it".formatted(owner), "08003");
         }
         if (isOverdue) {
             throw new SQLException(
-                    ("Connection of %s was cut off: the transaction has not ended within its timeout. Set the timeout of its"
-                                    + " annotation, or distlock.txn.timeout")
-                            .formatted(owner),
+                    ("Connection of %s was cut off: the transaction has not ended within its timeout of %d ms. Set the timeout"
+                                    + " of its annotation, or distlock.txn.timeout")
+                            .formatted(owner, transaction.options().timeout().toMillis()),
                     "08003");
         }
     }

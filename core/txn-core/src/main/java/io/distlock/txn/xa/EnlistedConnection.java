@@ -61,7 +61,7 @@ final class EnlistedConnection {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
-        branch.requireUsable(owner);
+        branch.requireUsable(owner, owner.transaction());
         switch (method.getName()) {
             case "commit" -> throw managed("commit");
             case "rollback" -> {

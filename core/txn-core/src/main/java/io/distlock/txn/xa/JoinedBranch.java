@@ -36,14 +36,13 @@ final class JoinedBranch {
 
     private boolean hasAttemptedWrite;
     private boolean hasOldSnapshot;
-    private volatile @Nullable String schema;
 
     private JoinedBranch(JoinedWork work, JoinedPool pool, BorrowedConnection borrowed, PlainSession session) {
         this.work = work;
         this.pool = pool;
         this.borrowed = borrowed;
         this.session = session;
-        this.connection = new BranchConnection(borrowed.connection(), session, any -> session.discard(), this::restore);
+        this.connection = new BranchConnection(borrowed.connection(), session, session::discard, this::restore);
     }
 
     /** Releases the connection if it fails. */
@@ -106,7 +105,7 @@ final class JoinedBranch {
     }
 
     void requireUsable() throws SQLException {
-        connection.requireUsable(work);
+        connection.requireUsable(work, work.transaction());
     }
 
     /** Prepares the branch for a statement in auto-commit mode. */
@@ -123,7 +122,7 @@ final class JoinedBranch {
         boolean sameIsolation = Objects.equals(isolation, borrowed.isolation());
         Savepoint savepoint = null;
         if (!isEmpty()) {
-            if (isolation != null && !sameIsolation) {
+            if (!sameIsolation && (isolation != null || isWeakerThanPool())) {
                 work.context().isolationIgnored(pool);
             }
             savepoint = borrowed.connection().setSavepoint();
@@ -166,13 +165,9 @@ final class JoinedBranch {
         }
     }
 
-    /** PostgreSQL undoes a change of the schema with a rollback, so the last one is repeated after a restart and at the end. */
-    void schemaSelected(@Nullable String name) {
-        schema = name;
-    }
-
     void rolledBackToSavepoint() {
         connection.lockWait().rolledBackToSavepoint();
+        borrowed.namespace().mayHaveRolledBack();
     }
 
     void requireCompleted() {
@@ -191,6 +186,11 @@ final class JoinedBranch {
                             + " To continue after such an error, run the statement in a @Transactional method",
                     failure);
         }
+    }
+
+    private boolean isWeakerThanPool() throws SQLException {
+        Integer level = borrowed.isolation();
+        return level != null && level < borrowed.originalIsolation();
     }
 
     private boolean isEmpty() {
@@ -219,9 +219,6 @@ final class JoinedBranch {
             borrowed.setIsolation(isolation);
             session.work().begin();
         }
-        if (schema != null) {
-            borrowed.connection().setSchema(schema);
-        }
         rolledBackToSavepoint();
         changes = 0;
         hasOldSnapshot = false;
@@ -229,9 +226,8 @@ final class JoinedBranch {
 
     /** The resources of PostgreSQL and H2 change the commit mode without the pool noticing. */
     private void restore() throws SQLException {
-        if (schema != null) {
+        if (borrowed.namespace().wasChanged()) {
             session.physical().setAutoCommit(true);
-            borrowed.connection().setSchema(schema);
         }
         borrowed.restore();
         if (session.physical().getAutoCommit() != borrowed.originalAutoCommit()) {

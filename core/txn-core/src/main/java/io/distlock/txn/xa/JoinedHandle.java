@@ -36,10 +36,16 @@ final class JoinedHandle implements InvocationHandler {
     private boolean autoCommit;
     private @Nullable Boolean readOnly;
     private @Nullable Integer isolation;
+    private @Nullable String catalog;
+    private @Nullable String schema;
+
+    /** A joined local transaction keeps its statements, even while another manager runs an independent one. */
+    private boolean isInJoinedTransaction;
 
     private @Nullable BorrowedConnection own;
     private @Nullable BorrowedConnection configured;
     private boolean hasOwnTransaction;
+    private boolean hasIndependentWork;
     private @Nullable ConnectionLockWait ownLockWait;
     private JoinedBranch.@Nullable LocalTransaction local;
     private boolean commitsAtClose;
@@ -48,12 +54,13 @@ final class JoinedHandle implements InvocationHandler {
     private JoinedHandle(JoinedWork work, JoinedPool pool, BooleanSupplier isJoining) {
         this.work = work;
         this.pool = pool;
-        this.isJoining = isJoining;
+        this.isJoining = () -> isInJoinedTransaction || isJoining.getAsBoolean();
     }
 
     static Connection open(JoinedWork work, JoinedPool pool, BooleanSupplier isJoining) throws SQLException {
         JoinedHandle handle = new JoinedHandle(work, pool, isJoining);
         handle.autoCommit = handle.current().originalAutoCommit();
+        handle.isInJoinedTransaction = work.context().isBeginningJoined();
         handle.commitsAtClose = work.context().leavesCommitsToTransaction();
         return (Connection) Proxy.newProxyInstance(
                 JoinedHandle.class.getClassLoader(),
@@ -111,7 +118,9 @@ final class JoinedHandle implements InvocationHandler {
             case "setReadOnly" -> readOnly = Boolean.TRUE.equals(first) ? true : null;
             case "setTransactionIsolation" ->
                 isolation = Objects.equals(first, current().originalIsolation()) ? null : (Integer) first;
-            case "commit" -> end(true);
+            case "setCatalog" -> select((String) first, schema);
+            case "setSchema" -> select(catalog, (String) first);
+            case "commit" -> commit();
             case "rollback" -> {
                 if (first != null) {
                     return savepoint(method, arguments);
@@ -139,6 +148,8 @@ final class JoinedHandle implements InvocationHandler {
         }
         if (isJoining.getAsBoolean()) {
             work.checkUse(pool);
+        } else if (local == null) {
+            beforeIndependent(effect);
         }
         if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
             beginOnOwn();
@@ -151,6 +162,14 @@ final class JoinedHandle implements InvocationHandler {
                     "25000");
         }
         return branch.execute(local, effect, execution);
+    }
+
+    private void beforeIndependent(SqlEffect effect) {
+        boolean mayWrite = effect != SqlEffect.READ && readOnly == null;
+        if (mayWrite || work.branchOf(pool).filter(JoinedBranch::hasWork).isPresent()) {
+            work.context().beforeIndependentWork(pool);
+        }
+        hasIndependentWork |= mayWrite && !autoCommit;
     }
 
     /** An independent transaction would wait in vain for a row that the branch has locked. */
@@ -180,7 +199,7 @@ final class JoinedHandle implements InvocationHandler {
         SqlEffect effect = JoinedStatement.effectOf(method, arguments);
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
-        BorrowedConnection target = isPrepared ? begin(effect) : current();
+        BorrowedConnection target = isPrepared ? begin(effect) : configure(current());
         return JoinedStatement.create(this, proxy, target, method, arguments);
     }
 
@@ -286,28 +305,26 @@ final class JoinedHandle implements InvocationHandler {
         if (own != null && !own.equals(current())) {
             Invocations.forward(own.connection(), method, arguments); // the application may be resetting it
         }
-        apply(configure(current()), method, arguments);
+        forward(method, arguments);
         settings.put(method, arguments);
         return null;
+    }
+
+    private void select(@Nullable String newCatalog, @Nullable String newSchema) throws SQLException {
+        current().namespace().select(newCatalog, newSchema);
+        catalog = newCatalog;
+        schema = newSchema;
     }
 
     private BorrowedConnection configure(BorrowedConnection connection) throws Throwable {
         if (!connection.equals(configured)) {
             configured = connection;
             for (Map.Entry<Method, @Nullable Object[]> setting : settings.entrySet()) {
-                apply(connection, setting.getKey(), setting.getValue());
+                Invocations.forward(connection.connection(), setting.getKey(), setting.getValue());
             }
         }
+        connection.namespace().select(catalog, schema);
         return connection;
-    }
-
-    private void apply(BorrowedConnection connection, Method setter, @Nullable Object[] arguments) throws Throwable {
-        Invocations.forward(connection.connection(), setter, arguments);
-        if (setter.getName().equals("setSchema")) {
-            work.branchOf(pool)
-                    .filter(branch -> branch.borrowed().equals(connection))
-                    .ifPresent(branch -> branch.schemaSelected((String) arguments[0]));
-        }
     }
 
     private void setAutoCommit(boolean value) throws SQLException {
@@ -316,6 +333,15 @@ final class JoinedHandle implements InvocationHandler {
             end(true);
         }
         autoCommit = value;
+        isInJoinedTransaction |= !value && work.context().isBeginningJoined();
+    }
+
+    /** A lazy proxy obtains the handle after its transaction began, so only the commit shows where its work belonged. */
+    private void commit() throws SQLException {
+        if (hasIndependentWork && isJoining.getAsBoolean()) {
+            work.context().independentWorkCommits(pool);
+        }
+        end(true);
     }
 
     private void end(boolean commit) throws SQLException {
@@ -325,6 +351,8 @@ final class JoinedHandle implements InvocationHandler {
         }
         JoinedBranch.LocalTransaction ending = local;
         local = null;
+        isInJoinedTransaction = false;
+        hasIndependentWork = false;
         try {
             if (ending != null && commit) {
                 ending.commit();
@@ -349,6 +377,7 @@ final class JoinedHandle implements InvocationHandler {
                 connection.commit();
             } else {
                 connection.rollback();
+                own().namespace().mayHaveRolledBack();
             }
         }
     }

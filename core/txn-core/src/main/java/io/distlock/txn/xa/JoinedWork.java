@@ -26,6 +26,9 @@ public final class JoinedWork {
         /** Whether work that begins now belongs to the distributed transaction, and is not meant to be independent of it. */
         boolean isJoining();
 
+        /** Whether a transaction manager is beginning a local transaction that joins. */
+        boolean isBeginningJoined();
+
         /** Whether frameworks see a transaction now, although no local one is open, and therefore leave the commit to it. */
         boolean leavesCommitsToTransaction();
 
@@ -37,6 +40,12 @@ public final class JoinedWork {
 
         /** Enlists the branch that records the decision. */
         void enlist(LocalBranch branch);
+
+        /** A statement outside the branch is about to write, or to miss the branch's writes. May throw. */
+        void beforeIndependentWork(JoinedPool pool);
+
+        /** A joined local transaction is about to commit statements that ran outside the branch. May throw. */
+        void independentWorkCommits(JoinedPool pool);
 
         /** How long an independent transaction waits for a row lock while the branch of its pool has work. */
         Duration independentLockWait();

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -62,12 +63,20 @@ record PlainSession(Connection physical, XAResource xaResource, SessionWork work
         return xaResource instanceof PostgresXaResource;
     }
 
-    /** Closes the driver's connection, which rolls back what is not prepared. Pools discard a closed connection when it returns. */
-    void discard() {
+    /**
+     * Closes the driver's connection, which rolls back what is not prepared. HikariCP evicts a connection only if it sees a call fail, and
+     * with the MySQL drivers none does when the connection returns.
+     */
+    void discard(Connection pooled) {
         try {
             physical.close();
         } catch (SQLException e) {
             CutOff.abort(physical);
+        }
+        try (Statement statement = pooled.createStatement()) {
+            statement.execute("SELECT 1");
+        } catch (SQLException expected) {
+            // The pool has seen it.
         }
     }
 

@@ -100,7 +100,9 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
 
                 other.get(60, TimeUnit.SECONDS);
 
-                assertThatExceptionOfType(SQLException.class).isThrownBy(() -> orders.execute("select 1"));
+                assertThatExceptionOfType(SQLException.class)
+                        .isThrownBy(() -> orders.execute("select 1"))
+                        .withMessageMatching(".*was cut off.* its timeout of [0-9]+000 ms.*");
                 assertThatExceptionOfType(RollbackException.class)
                         .isThrownBy(() -> manager().commit())
                         .withMessageContaining("was not decided within its timeout");

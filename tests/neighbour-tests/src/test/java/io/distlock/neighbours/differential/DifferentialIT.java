@@ -1,8 +1,10 @@
 package io.distlock.neighbours.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -97,6 +99,46 @@ class DifferentialIT {
         Stream<DynamicTest> routes() {
             return compare(Stream.of(JdbcCases.withoutTransaction(), JdbcCases.routes()));
         }
+
+        @TestFactory
+        Stream<DynamicTest> sessionSettings() {
+            return compare(Stream.of(JdbcCases.schemas(), JdbcCases.enforcedReadOnly()));
+        }
+
+        @Test
+        void schemaReachesNeitherTheDecisionNorThePool() {
+            Outcome outcome = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                Work.routed(Stacks.SECOND, () -> w.insert("a"));
+                w.insert("b");
+                w.connection(connection -> {
+                    JdbcCases.selectSchema(connection, "information_schema");
+                    connection.createStatement().close();
+                });
+            }));
+
+            assertThat(outcome).isEqualTo(new Outcome(List.of("b=new", "a=new in west"), List.of(), List.of()));
+        }
+
+        /** The pool does not see XA statements, so it does not see them fail. */
+        @Test
+        void brokenConnectionOfABranchLeavesThePool() {
+            Outcome outcome = joined.run(w -> {
+                w.attempt(() -> w.bean(Services.class).distributed(() -> {
+                    w.insert("a");
+                    Work.routed(Stacks.SECOND, () -> {
+                        w.insert("b");
+                        w.connection(connection -> connection
+                                .unwrap(RecordingDriver.Physical.class)
+                                .connection()
+                                .close());
+                    });
+                }));
+                Work.routed(Stacks.SECOND, w::readNames);
+            });
+
+            assertThat(outcome)
+                    .isEqualTo(new Outcome(List.of(), List.of("UnexpectedRollbackException", "[seed]"), List.of()));
+        }
     }
 
     @Nested
@@ -109,6 +151,19 @@ class DifferentialIT {
         @TestFactory
         Stream<DynamicTest> routes() {
             return compare(Stream.of(JdbcCases.routes()));
+        }
+
+        @Test
+        void transactionOfTheRouterIsRejected() {
+            Outcome outcome = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                String xid = LocalTxUtil.startTransaction();
+                w.attempt(() -> w.insert("a"));
+                assertThatCode(() -> LocalTxUtil.rollback(xid)).doesNotThrowAnyException();
+            }));
+
+            assertThat(outcome)
+                    .isEqualTo(new Outcome(
+                            List.of(), List.of("ConfigurationException", "UnexpectedRollbackException"), List.of()));
         }
 
         /** The first database has the log, so only the second one prepares its branches. */
@@ -132,7 +187,7 @@ class DifferentialIT {
         private final List<String> routes;
 
         private Application plain;
-        private Application joined;
+        Application joined;
 
         Contract(Class<?> stack, List<String> routes) {
             this.stack = stack;

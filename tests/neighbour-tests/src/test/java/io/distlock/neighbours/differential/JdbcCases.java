@@ -11,12 +11,14 @@ import io.distlock.devservers.DatabaseServer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.core.simple.SimpleJdbcInsert;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -49,6 +51,7 @@ final class JdbcCases {
                 Case.of(
                         "caught failure of a participating method",
                         w -> w.required(() -> {
+                            w.synchronize("a");
                             w.insert("a");
                             w.attempt(() -> w.required(w::decline));
                         })),
@@ -154,6 +157,78 @@ final class JdbcCases {
                                             .connection()
                                             .getTransactionIsolation()));
                                 })));
+    }
+
+    /** A pooler in transaction mode does not keep the schema either. */
+    static List<Case> schemas() {
+        return DatabaseServer.isPostgres() && !DatabaseServer.isDefault()
+                ? List.of()
+                : List.of(
+                        Case.of("schema of one connection", w -> {
+                            w.required(() -> w.insert("a"));
+                            inOtherSchema(w, connection -> {
+                                w.required(() -> w.insert("b"));
+                                w.result(schemaOf(connection));
+                            });
+                        }),
+                        Case.of("schema outlasts a rollback", w -> {
+                            w.required(() -> w.insert("a"));
+                            inOtherSchema(w, connection -> {
+                                w.required(w::readNames);
+                                connection.setAutoCommit(false);
+                                w.result(schemaOf(connection));
+                                connection.rollback();
+                                connection.setAutoCommit(true);
+                                w.result(schemaOf(connection));
+                            });
+                        }));
+    }
+
+    /** Connector/J rejects the manager's statement on a read-only connection, also without distlock. */
+    static List<Case> enforcedReadOnly() {
+        if (!DatabaseServer.isPostgres()) {
+            return List.of();
+        }
+        return List.of(Case.of("manager that enforces read-only", w -> {
+            DataSourceTransactionManager manager = w.bean(DataSourceTransactionManager.class);
+            manager.setEnforceReadOnly(true);
+            try {
+                w.required(w::readNames);
+                w.with(template -> template.setReadOnly(true), status -> w.readNames());
+                w.required(() -> w.insert("a"));
+            } finally {
+                manager.setEnforceReadOnly(false);
+            }
+        }));
+    }
+
+    static void selectSchema(Connection connection, String name) throws SQLException {
+        if (DatabaseServer.isPostgres()) {
+            connection.setSchema(name);
+        } else {
+            connection.setCatalog(name);
+        }
+    }
+
+    private static void inOtherSchema(Work work, Work.ConnectionUser user) {
+        work.connection(connection -> {
+            connection.setAutoCommit(true);
+            String original = schemaOf(connection);
+            selectSchema(connection, "information_schema");
+            try {
+                user.use(connection);
+            } finally {
+                selectSchema(connection, original);
+            }
+        });
+    }
+
+    private static String schemaOf(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(
+                        DatabaseServer.isPostgres() ? "SELECT current_schema()" : "SELECT database()")) {
+            return row.next() ? row.getString(1) : "";
+        }
     }
 
     static List<Case> listeners() {

@@ -24,6 +24,8 @@ final class DataSourceProxies {
         Connection get(JoinedTransaction transaction) throws SQLException;
     }
 
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+
     private DataSourceProxies() {}
 
     /** @param database null for a router */
@@ -41,9 +43,13 @@ final class DataSourceProxies {
         return (DataSource) factory.getProxy(ClassUtils.getDefaultClassLoader());
     }
 
-    /** Whether a wrapper, such as that of p6spy, gets its connections from a data source that has a proxy. */
+    /**
+     * Whether a wrapper, such as that of p6spy, gets its connections from a data source that has a proxy. A pool that does so is no wrapper,
+     * because it keeps those connections.
+     */
     static boolean isInFrontOfProxy(DataSource wrapper) {
-        return isWrapperFor(wrapper, JoinedDatabase.class) || DataSourceKind.leadsToTransparentProxy(wrapper);
+        return !isHikari(wrapper)
+                && (isWrapperFor(wrapper, JoinedDatabase.class) || DataSourceKind.leadsToTransparentProxy(wrapper));
     }
 
     static Optional<JoinedDatabase> databaseBehind(DataSource dataSource) {
@@ -54,6 +60,12 @@ final class DataSourceProxies {
         } catch (SQLException e) {
             return Optional.empty();
         }
+    }
+
+    private static boolean isHikari(DataSource dataSource) {
+        ClassLoader loader = dataSource.getClass().getClassLoader();
+        return ClassUtils.isPresent(HIKARI, loader)
+                && ClassUtils.resolveClassName(HIKARI, loader).isInstance(dataSource);
     }
 
     private static boolean isWrapperFor(DataSource dataSource, Class<?> type) {

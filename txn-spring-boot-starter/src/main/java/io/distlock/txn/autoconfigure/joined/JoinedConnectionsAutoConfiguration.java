@@ -58,12 +58,14 @@ public final class JoinedConnectionsAutoConfiguration {
     @Bean
     JoinedConnections.Factory joinedConnections(
             JoinedManagers managers,
+            JoinedDataSources dataSources,
             LocalTransactionProxies limits,
             DistributedTransactionProperties properties,
             Environment environment) {
         JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
                 managers,
                 limits::limitOf,
+                dataSources::isKnown,
                 new LockWaitLimit(properties.lockWait()),
                 new JoinedWarnings(ServiceList.atomicity(environment)));
         return (transaction, suspendsLocal) -> new JoinedTransaction(transaction, setup, suspendsLocal);

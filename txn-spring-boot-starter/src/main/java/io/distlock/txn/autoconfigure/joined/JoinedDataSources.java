@@ -9,19 +9,16 @@ import io.distlock.txn.autoconfigure.xa.XaProperties;
 import io.distlock.txn.autoconfigure.xa.XaResources;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.xa.JoinedPool;
-import java.lang.reflect.Method;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +35,6 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -53,7 +47,8 @@ final class JoinedDataSources
                 BeanFactoryAware,
                 EnvironmentAware,
                 SmartInitializingSingleton,
-                DisposableBean {
+                DisposableBean,
+                JoinedRouter.Targets {
 
     private final JoinedWarnings warnings = new JoinedWarnings(new StrictMode(false));
     private final List<JoinedDatabase> databases = new CopyOnWriteArrayList<>();
@@ -63,6 +58,11 @@ final class JoinedDataSources
 
     private final Set<DataSource> exempt =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final Set<String> processed = ConcurrentHashMap.newKeySet();
+
+    /** Caches {@link #isKnown}, which runs before statements. */
+    private final Map<DataSource, Boolean> known = Collections.synchronizedMap(new WeakHashMap<>());
+
     private final SingletonSupplier<XaProperties> properties = SingletonSupplier.of(this::bindProperties);
     private final SingletonSupplier<XaResources> resources = SingletonSupplier.of(this::createResources);
 
@@ -91,10 +91,7 @@ final class JoinedDataSources
         if (!(bean instanceof DataSource dataSource) || ScopedProxyUtils.isScopedTarget(name)) {
             return bean;
         }
-        if (properties.obtain().nonXaDataSources().contains(name)) {
-            exempt.add(dataSource);
-            return bean;
-        }
+        processed.add(name);
         return join(dataSource, name);
     }
 
@@ -113,11 +110,27 @@ final class JoinedDataSources
                         database.name().equals(name) && database.carrierOf(log).isPresent());
     }
 
-    /** Whether the work of a transaction manager with this data source is meant to stay outside distributed transactions. */
-    boolean isExempt(DataSource dataSource) {
-        return properties.obtain().nonXaDataSources().stream()
-                .anyMatch(name ->
-                        beans().containsBean(name) && beans().getBean(name).equals(dataSource));
+    /** Whether its work is meant to stay outside distributed transactions. Other post-processors may have decorated the bean. */
+    @Override
+    public boolean isExempt(DataSource dataSource) {
+        return exempt.contains(dataSource)
+                || properties.obtain().nonXaDataSources().stream()
+                        .anyMatch(name -> beans().containsSingleton(name)
+                                && !beans().isCurrentlyInCreation(name)
+                                && beans().getBean(name).equals(dataSource));
+    }
+
+    /** Whether its work joins or is exempt. */
+    boolean isKnown(DataSource dataSource) {
+        if (dataSource instanceof TransparentDataSource) {
+            return true;
+        }
+        Boolean result = known.get(dataSource);
+        if (result == null) {
+            result = isExempt(dataSource) || DataSourceProxies.isInFrontOfProxy(dataSource);
+            known.put(dataSource, result);
+        }
+        return result;
     }
 
     /** Prefers a database in which this thread's call has written, because its marker then needs no further branch. */
@@ -139,14 +152,23 @@ final class JoinedDataSources
         return primary != null && database.isBehind(primary);
     }
 
-    private DataSource join(DataSource dataSource, String name) {
-        DataSource known = replacements.get(dataSource);
-        if (known != null || dataSource instanceof TransparentDataSource || exempt.contains(dataSource)) {
-            return Objects.requireNonNullElse(known, dataSource);
+    @Override
+    public DataSource join(DataSource dataSource, String name) {
+        if (properties.obtain().nonXaDataSources().contains(name)) {
+            exempt.add(dataSource);
         }
-        DataSource replacement = replace(dataSource, name);
-        replacements.put(dataSource, replacement);
-        return replacement;
+        return replacementOf(dataSource).orElseGet(() -> {
+            DataSource replacement = replace(dataSource, name);
+            replacements.put(dataSource, replacement);
+            return replacement;
+        });
+    }
+
+    @Override
+    public Optional<DataSource> replacementOf(DataSource dataSource) {
+        return dataSource instanceof TransparentDataSource || isExempt(dataSource)
+                ? Optional.of(dataSource)
+                : Optional.ofNullable(replacements.get(dataSource));
     }
 
     private DataSource replace(DataSource dataSource, String name) {
@@ -157,47 +179,22 @@ final class JoinedDataSources
             return wrapper;
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
-            targetsOf(dataSource).forEach((key, target) -> join(target, name + "." + key));
-            return DataSourceProxies.create(
-                    dataSource, null, warnings, transaction -> connectThrough(dataSource, name));
+            return DataSourceProxies.create(dataSource, null, warnings, JoinedRouter.of(dataSource, name, this));
         }
         if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {
             return dataSource;
+        }
+        if (DataSourceKind.of(dataSource) == DataSourceKind.ROUTING) {
+            // As one branch, it would send the work of all routes to the first database.
+            return DataSourceProxies.create(dataSource, null, warnings, transaction -> {
+                transaction.unknownRouter(name);
+                return dataSource.getConnection();
+            });
         }
         JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
         databases.add(database);
         return DataSourceProxies.create(
                 dataSource, database, warnings, transaction -> transaction.getConnection(database));
-    }
-
-    /** Recovery has to know every database from the start, so a later target cannot join. */
-    private Connection connectThrough(DataSource router, String name) throws SQLException {
-        DataSource target = Route.targetOf(router);
-        DataSource replacement = replacements.get(target);
-        if (replacement == null && !(target instanceof TransparentDataSource) && !exempt.contains(target)) {
-            JoinedTransaction.current().orElseThrow().unknownRoute(name);
-        }
-        return Objects.requireNonNullElse(replacement, target).getConnection();
-    }
-
-    /** The other known router, that of dynamic-datasource, has a public {@code getDataSources()}. */
-    private static Map<String, DataSource> targetsOf(DataSource router) {
-        Map<String, DataSource> targets = new TreeMap<>();
-        Object found;
-        if (router instanceof AbstractRoutingDataSource spring) {
-            found = spring.getResolvedDataSources();
-        } else {
-            Method getter = ClassUtils.getMethodIfAvailable(router.getClass(), "getDataSources");
-            found = getter == null ? null : ReflectionUtils.invokeMethod(getter, router);
-        }
-        if (found instanceof Map<?, ?> map) {
-            map.forEach((key, target) -> targets.put(String.valueOf(key), (DataSource) target));
-        }
-        Map<String, DataSource> ordered = new LinkedHashMap<>(targets);
-        if (router instanceof AbstractRoutingDataSource spring && spring.getResolvedDefaultDataSource() != null) {
-            ordered.putIfAbsent("(default)", spring.getResolvedDefaultDataSource());
-        }
-        return ordered;
     }
 
     private XaResources createResources() {
@@ -213,8 +210,13 @@ final class JoinedDataSources
     @Override
     public void afterSingletonsInstantiated() {
         for (String name : beans().getBeanNamesForType(DataSource.class, false, false)) {
+            DataSource bean = beans().getBean(name, DataSource.class);
+            if (processed.contains(name)) {
+                known.put(bean, true);
+            } else if (!isKnown(bean)) {
+                warnings.unprocessedBean(name);
+            }
             if (!DataSourceKind.of(name, beans()).isVariable()) {
-                DataSource bean = beans().getBean(name, DataSource.class);
                 DataSourceProxies.databaseBehind(bean).ifPresent(database -> database.addFront(bean));
             }
         }

@@ -33,6 +33,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, EnvironmentAware {
 
     private final List<PlatformTransactionManager> managers = new CopyOnWriteArrayList<>();
+    private final List<PlatformTransactionManager> joining = new CopyOnWriteArrayList<>();
 
     private Set<String> excluded = Set.of();
     private @Nullable BeanFactory beans;
@@ -64,13 +65,27 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
         if (dataSource.isEmpty()) {
             return bean;
         }
-        boolean joins = !excluded.contains(name)
-                && !Objects.requireNonNull(beans)
-                        .getBean(JoinedDataSources.class)
-                        .isExempt(dataSource.get());
-        PlatformTransactionManager observed = ManagerSubclass.copyOf(manager, name, joins);
+        LocalTransactions.Kind kind = kindOf(name, dataSource.get());
+        PlatformTransactionManager observed = ManagerSubclass.copyOf(manager, name, kind);
         managers.add(observed);
+        if (kind == LocalTransactions.Kind.JOINED) {
+            joining.add(observed);
+        }
         return observed;
+    }
+
+    /** Those that are neither excluded nor exempt. */
+    List<PlatformTransactionManager> joining() {
+        return joining;
+    }
+
+    private LocalTransactions.Kind kindOf(String name, DataSource dataSource) {
+        if (excluded.contains(name)) {
+            return LocalTransactions.Kind.INDEPENDENT;
+        }
+        return Objects.requireNonNull(beans).getBean(JoinedDataSources.class).isExempt(dataSource)
+                ? LocalTransactions.Kind.EXEMPT
+                : LocalTransactions.Kind.JOINED;
     }
 
     /** Takes the open local transactions off this thread until the scope is closed. Leaves its synchronizations as they are. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -38,6 +39,7 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     record Setup(
             JoinedManagers managers,
             Function<DataSource, JoinedWorkLimit> limits,
+            Predicate<DataSource> isKnown,
             LockWaitLimit lockWait,
             JoinedWarnings warnings) {}
 
@@ -62,7 +64,7 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
         this.transaction = thread.transaction();
         this.setup = setup;
         this.work = new JoinedWork(transaction, this);
-        this.locals = new LocalTransactions(transaction, work, callbacks, setup.warnings(), this::acceptsWork);
+        this.locals = new LocalTransactions(transaction, work, callbacks, setup, this::acceptsWork);
         setup.lockWait().of(transaction.id()).ifPresent(work.lockWaits()::limitAcrossServices);
         this.enclosing = suspendsLocal ? setup.managers().suspendLocalTransactions() : NOTHING;
         bind();
@@ -101,6 +103,18 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
         }
     }
 
+    void unknownRouter(String name) {
+        if (isJoining()) {
+            setup.warnings().unknownRouter(transaction, name);
+        }
+    }
+
+    void transactionOfRouter(String router) {
+        if (isJoining()) {
+            setup.warnings().transactionOfRouter(transaction, router);
+        }
+    }
+
     void connectionWithArguments() {
         if (isJoining()) {
             setup.warnings().connectionWithArguments(transaction);
@@ -112,6 +126,11 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     @Override
     public boolean isJoining() {
         return locals.isJoining();
+    }
+
+    @Override
+    public boolean isBeginningJoined() {
+        return locals.isBeginningJoined();
     }
 
     @Override
@@ -140,6 +159,18 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     @Override
     public void isolationIgnored(JoinedPool pool) {
         setup.warnings().isolationIgnored(currentMethod(), pool.participant().name());
+    }
+
+    @Override
+    public void beforeIndependentWork(JoinedPool pool) {
+        if (locals.isInExempt()) {
+            setup.warnings().insideExempt(transaction, pool.participant().name());
+        }
+    }
+
+    @Override
+    public void independentWorkCommits(JoinedPool pool) {
+        setup.warnings().insideOtherManager(transaction, pool.participant().name());
     }
 
     @Override
@@ -235,6 +266,7 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     @Override
     public void ending() {
         isEnding = true;
+        locals.ending();
         callbacks.registerDeferred();
     }
 

@@ -50,6 +50,35 @@ final class JoinedWarnings {
                 "Give the router all of its targets when it is created, because recovery has to know every database.");
     }
 
+    void unknownRouter(Transaction transaction, String name) {
+        escapes(
+                transaction,
+                "uses DataSource '%s', which selects one of several pools that are not beans".formatted(name),
+                "Declare the pools, or the routing DataSource inside the wrapper, as beans.");
+    }
+
+    void transactionOfRouter(Transaction transaction, String router) {
+        escapes(
+                transaction,
+                "uses the routing DataSource '%s' in a @DSTransactional method".formatted(router),
+                "Remove @DSTransactional there, because the distributed transaction already spans the databases.");
+    }
+
+    void insideExempt(Transaction transaction, String database) {
+        escapes(
+                transaction,
+                "uses '%s' inside a transaction of an exempt DataSource".formatted(database),
+                "Move that work out of the exempt DataSource's transaction, or declare REQUIRES_NEW if it is meant to be independent.");
+    }
+
+    void insideOtherManager(Transaction transaction, String database) {
+        escapes(
+                transaction,
+                "commits work that it ran in '%s' inside an independent transaction of another manager"
+                        .formatted(database),
+                "Move that work out of the independent transaction, or declare REQUIRES_NEW for its own manager too.");
+    }
+
     void connectionWithArguments(Transaction transaction) {
         escapes(
                 transaction,
@@ -81,6 +110,31 @@ final class JoinedWarnings {
                                 + " REQUIRES_NEW, and that manager's after-commit callbacks run before the outcome is known.")
                         .formatted(transaction.options().name()),
                 "Declare the manager of the database as a bean, and use it for this work.");
+    }
+
+    void unknownPool(Transaction transaction) {
+        lenient.report(
+                logger,
+                "Transaction '%s' runs SQL on a DataSource that is not a bean. Its writes commit at once, and a rollback does not undo them."
+                        .formatted(transaction.options().name()),
+                "Declare the pool as a bean. If its work is meant to be independent, also name it in distlock.txn.xa.non-xa-data-sources.");
+    }
+
+    void unprocessedBean(String name) {
+        lenient.report(
+                logger,
+                ("DataSource '%s' cannot join distributed transactions, because it was created before post-processors or registered as an"
+                                + " instance. A rollback does not undo its work.")
+                        .formatted(name),
+                "Declare it with a @Bean method on which no post-processor depends, or name it in distlock.txn.xa.non-xa-data-sources.");
+    }
+
+    void secondLevelCache() {
+        lenient.report(
+                logger,
+                "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
+                        + " outcome, other threads can read uncommitted entities from it, or fill it with rows that become outdated.",
+                "Do not cache data that distributed transactions change.");
     }
 
     /** Also dooms the transaction, because the application may catch the exception. */

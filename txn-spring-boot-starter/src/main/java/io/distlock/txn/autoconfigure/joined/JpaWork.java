@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.joined;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import jakarta.persistence.Cache;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.EntityTransaction;
@@ -47,7 +48,7 @@ final class JpaWork {
         contexts.forEach(context -> context.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
     }
 
-    /** A second-level cache is updated by the local commit, so it is cleared if the distributed transaction does not commit. */
+    /** A second-level cache is filled from the branch, so it is cleared if the distributed transaction does not commit. */
     static Optional<TransactionSynchronization> cacheEviction(Object manager) {
         EntityManagerFactory factory =
                 manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null;
@@ -80,14 +81,25 @@ final class JpaWork {
 
         @Override
         public void afterCompletion(int status) {
-            if (status != STATUS_COMMITTED && factory.getCache() != null) {
-                factory.getCache().evictAll();
+            Cache cache = status == STATUS_COMMITTED ? null : factory.getCache();
+            if (cache != null) {
+                cache.evictAll();
+                if (HAS_HIBERNATE) {
+                    OfHibernate.evictOtherRegions(cache);
+                }
             }
         }
     }
 
     /** Separate, because its classes may be missing. */
     private static final class OfHibernate {
+
+        /** JPA's eviction leaves collections, natural ids and query results. */
+        static void evictOtherRegions(Cache cache) {
+            if (cache instanceof org.hibernate.Cache regions) {
+                regions.evictAllRegions();
+            }
+        }
 
         static boolean mayCache(EntityManagerFactory factory) {
             try {

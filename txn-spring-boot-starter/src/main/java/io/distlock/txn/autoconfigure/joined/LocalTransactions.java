@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import io.distlock.txn.xa.JoinedWork;
@@ -9,11 +10,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -27,13 +33,20 @@ import org.springframework.util.ClassUtils;
  */
 final class LocalTransactions {
 
-    private enum Kind {
+    enum Kind {
         /** A {@code @DistributedTransaction} method. */
         DISTRIBUTED,
         /** The handler of an incoming call, which runs without synchronization. */
         HANDLER,
         JOINED,
-        INDEPENDENT
+        /** Declared to be independent, with all work inside it. */
+        INDEPENDENT,
+        /** Of an exempt data source. It is independent, but nothing declares that of other databases' work inside it. */
+        EXEMPT;
+
+        boolean isIndependent() {
+            return this == INDEPENDENT || this == EXEMPT;
+        }
     }
 
     /** @param status null for a handler */
@@ -57,6 +70,8 @@ final class LocalTransactions {
     private final DeferredCallbacks callbacks;
     private final JoinedWarnings warnings;
     private final BooleanSupplier acceptsWork;
+    private final JoinedManagers managers;
+    private final Predicate<DataSource> isKnown;
 
     /** The innermost comes first. Spring reports the end of some levels to no method, so completed ones are removed on access. */
     private final Deque<Level> levels = new ArrayDeque<>();
@@ -64,16 +79,21 @@ final class LocalTransactions {
     /** The transaction whose manager is obtaining its connection. */
     private @Nullable Kind beginning;
 
+    /** Spring's name for each {@code @DistributedTransaction} method. A manager that is not observed replaces it with its own. */
+    private final Set<@Nullable String> distributedNames = new HashSet<>();
+
     LocalTransactions(
             Transaction transaction,
             JoinedWork work,
             DeferredCallbacks callbacks,
-            JoinedWarnings warnings,
+            JoinedTransaction.Setup setup,
             BooleanSupplier acceptsWork) {
         this.transaction = transaction;
         this.work = work;
         this.callbacks = callbacks;
-        this.warnings = warnings;
+        this.warnings = setup.warnings();
+        this.managers = setup.managers();
+        this.isKnown = setup.isKnown();
         this.acceptsWork = acceptsWork;
     }
 
@@ -82,8 +102,17 @@ final class LocalTransactions {
     }
 
     boolean isIndependent() {
+        return (beginning != null && beginning.isIndependent()) || isIndependent(levels().peek());
+    }
+
+    boolean isBeginningJoined() {
+        return beginning == Kind.JOINED;
+    }
+
+    /** Whether only a transaction of an exempt data source keeps work from joining. */
+    boolean isInExempt() {
         Level innermost = levels().peek();
-        return beginning == Kind.INDEPENDENT || (innermost != null && innermost.kind() == Kind.INDEPENDENT);
+        return innermost != null && innermost.kind() == Kind.EXEMPT && acceptsWork.getAsBoolean();
     }
 
     boolean isJoined(TransactionExecution execution) {
@@ -104,6 +133,10 @@ final class LocalTransactions {
     void enteredDistributed(DefaultTransactionStatus status) {
         JoinedScope scope = status.isNewTransaction() ? null : JoinedScope.withoutCommit(transaction, work, callbacks);
         levels().push(new Level(Kind.DISTRIBUTED, status, scope));
+        distributedNames.add(TransactionSynchronizationManager.getCurrentTransactionName());
+        if (!(transaction instanceof IncomingCall)) {
+            TransactionSynchronizationManager.registerSynchronization(new UnknownPoolCheck());
+        }
     }
 
     /** A manager is about to look for its transaction, and must not find a persistence context that was used outside of one. */
@@ -122,6 +155,11 @@ final class LocalTransactions {
             return;
         }
         if (isInDistributedMethod()) {
+            reportUnknownPools();
+            if (!distributedNames.contains(TransactionSynchronizationManager.getCurrentTransactionName())
+                    && isJoining()) {
+                warnings.unobservedManager(transaction);
+            }
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
                     .forEach(TransactionSynchronization::suspend);
         } else if (synchronizationOwner() == Kind.HANDLER && isJoining()) {
@@ -129,17 +167,18 @@ final class LocalTransactions {
         }
     }
 
-    Scope beginning(TransactionDefinition definition, boolean joins) {
-        beginning = kindOf(definition, joins);
+    Scope beginning(TransactionDefinition definition, Kind ofManager) {
+        beginning = kindOf(definition, ofManager);
         return () -> beginning = null;
     }
 
-    void entered(DefaultTransactionStatus status, TransactionDefinition definition, boolean joins) {
-        if (kindOf(definition, joins) == Kind.INDEPENDENT) {
+    void entered(DefaultTransactionStatus status, TransactionDefinition definition, Kind ofManager) {
+        Kind kind = kindOf(definition, ofManager);
+        if (kind.isIndependent()) {
             if (!isIndependent()) {
                 callbacks.suspend();
             }
-            levels().push(new Level(Kind.INDEPENDENT, status, null));
+            levels().push(new Level(kind, status, null));
         } else if (status.isNewTransaction()) {
             levels().push(new Level(Kind.JOINED, status, JoinedScope.of(transaction, work, callbacks, definition)));
         } else if (status.isNewSynchronization()) {
@@ -158,13 +197,33 @@ final class LocalTransactions {
         }
     }
 
-    void committed(DefaultTransactionStatus status, Object manager) {
-        scopeOf(status).ifPresent(scope -> {
-            if (HAS_JPA && !status.isReadOnly()) {
-                JpaWork.cacheEviction(manager).ifPresent(callbacks::defer);
+    void committed(DefaultTransactionStatus status) {
+        scopeOf(status).ifPresent(JoinedScope::deferCallbacks);
+    }
+
+    /** The distributed transaction is about to end. */
+    void ending() {
+        if (HAS_JPA && work.hasWritten()) {
+            for (PlatformTransactionManager manager : managers.joining()) {
+                JpaWork.cacheEviction(manager).ifPresent(eviction -> {
+                    warnings.secondLevelCache();
+                    callbacks.defer(eviction);
+                });
             }
-            scope.deferCallbacks();
-        });
+        }
+    }
+
+    /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */
+    private void reportUnknownPools() {
+        for (Object key : TransactionSynchronizationManager.getResourceMap().keySet()) {
+            if (key instanceof DataSource dataSource && !isKnown.test(dataSource) && isJoining()) {
+                warnings.unknownPool(transaction);
+            }
+        }
+    }
+
+    private static boolean isIndependent(@Nullable Level level) {
+        return level != null && level.kind().isIndependent();
     }
 
     private static boolean isForeign(Connection connection) {
@@ -175,14 +234,17 @@ final class LocalTransactions {
         }
     }
 
-    private Kind kindOf(TransactionDefinition definition, boolean joins) {
+    private Kind kindOf(TransactionDefinition definition, Kind ofManager) {
         int propagation = definition.getPropagationBehavior();
-        return joins
-                        && isJoining()
-                        && propagation != TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                        && propagation != TransactionDefinition.PROPAGATION_NOT_SUPPORTED
-                ? Kind.JOINED
-                : Kind.INDEPENDENT;
+        if (ofManager == Kind.INDEPENDENT
+                || propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED) {
+            return Kind.INDEPENDENT;
+        }
+        if (isInExempt()) {
+            return Kind.EXEMPT;
+        }
+        return isJoining() ? ofManager : Kind.INDEPENDENT;
     }
 
     private Optional<JoinedScope> scopeOf(TransactionExecution execution) {
@@ -203,12 +265,25 @@ final class LocalTransactions {
 
     private Deque<Level> levels() {
         while (!levels.isEmpty() && levels.element().isCompleted()) {
-            Kind ended = levels.pop().kind();
-            if (ended == Kind.INDEPENDENT
-                    && (levels.isEmpty() || levels.element().kind() != Kind.INDEPENDENT)) {
+            Level ended = levels.pop();
+            if (isIndependent(ended) && !isIndependent(levels.peek())) {
                 callbacks.resume();
             }
         }
         return levels;
+    }
+
+    /** Runs before Spring releases the connections, at a rollback too. */
+    private final class UnknownPoolCheck implements TransactionSynchronization {
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void beforeCompletion() {
+            reportUnknownPools();
+        }
     }
 }

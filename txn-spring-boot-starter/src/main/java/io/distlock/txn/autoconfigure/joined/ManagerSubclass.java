@@ -5,7 +5,7 @@ import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cglib.core.SpringNamingPolicy;
 import org.springframework.cglib.proxy.Callback;
@@ -30,20 +30,25 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ManagerSubclass implements MethodInterceptor {
 
-    private static final Set<String> OBSERVED =
-            Set.of("doGetTransaction", "doBegin", "prepareSynchronization", "doCommit");
-    private static final CallbackFilter FILTER = method -> OBSERVED.contains(method.getName()) ? 1 : 0;
+    private static final Map<String, List<Class<?>>> OBSERVED = Map.of(
+            "doGetTransaction", List.of(),
+            "doBegin", List.of(Object.class, TransactionDefinition.class),
+            "prepareSynchronization", List.of(DefaultTransactionStatus.class, TransactionDefinition.class),
+            "doCommit", List.of(DefaultTransactionStatus.class),
+            "isEnforceReadOnly", List.of());
+    private static final CallbackFilter FILTER = method -> isObserved(method) ? 1 : 0;
 
     private final String name;
-    private final boolean joins;
+    private final LocalTransactions.Kind kind;
 
-    private ManagerSubclass(String name, boolean joins) {
+    private ManagerSubclass(String name, LocalTransactions.Kind kind) {
         this.name = name;
-        this.joins = joins;
+        this.kind = kind;
     }
 
-    /** @param joins false if its transactions are independent of distributed ones */
-    static PlatformTransactionManager copyOf(AbstractPlatformTransactionManager manager, String name, boolean joins) {
+    /** @param kind that of its transactions, unless their propagation or an enclosing one makes them independent */
+    static PlatformTransactionManager copyOf(
+            AbstractPlatformTransactionManager manager, String name, LocalTransactions.Kind kind) {
         Object copy = new SpringObjenesis().newInstance(subclassOf(manager.getClass(), name));
         ReflectionUtils.doWithFields(
                 manager.getClass(),
@@ -52,7 +57,7 @@ final class ManagerSubclass implements MethodInterceptor {
                     field.set(copy, field.get(manager));
                 },
                 field -> !Modifier.isStatic(field.getModifiers()));
-        ((Factory) copy).setCallbacks(new Callback[] {NoOp.INSTANCE, new ManagerSubclass(name, joins)});
+        ((Factory) copy).setCallbacks(new Callback[] {NoOp.INSTANCE, new ManagerSubclass(name, kind)});
         return (PlatformTransactionManager) copy;
     }
 
@@ -67,20 +72,28 @@ final class ManagerSubclass implements MethodInterceptor {
         switch (method.getName()) {
             case "doGetTransaction" -> locals.beforeLookup();
             case "doBegin" -> {
-                try (Scope beginning = locals.beginning((TransactionDefinition) arguments[1], joins)) {
+                try (Scope beginning = locals.beginning((TransactionDefinition) arguments[1], kind)) {
                     return proxy.invokeSuper(manager, arguments);
                 }
             }
             case "prepareSynchronization" -> {
                 proxy.invokeSuper(manager, arguments);
-                locals.entered((DefaultTransactionStatus) arguments[0], (TransactionDefinition) arguments[1], joins);
+                locals.entered((DefaultTransactionStatus) arguments[0], (TransactionDefinition) arguments[1], kind);
                 return null;
+            }
+            case "isEnforceReadOnly" -> {
+                // SET TRANSACTION would fail in a branch, or apply to its later transactions too.
+                return !locals.isBeginningJoined() && Boolean.TRUE.equals(proxy.invokeSuper(manager, arguments));
             }
             default -> {
                 DefaultTransactionStatus status = (DefaultTransactionStatus) arguments[0];
                 locals.beforeCommit(status, name);
+                // Hibernate then rolls back without an exception, and Spring reports that afterwards.
+                boolean rollsBack = status.isGlobalRollbackOnly();
                 proxy.invokeSuper(manager, arguments);
-                locals.committed(status, manager);
+                if (!rollsBack) {
+                    locals.committed(status);
+                }
                 return null;
             }
         }
@@ -92,12 +105,11 @@ final class ManagerSubclass implements MethodInterceptor {
             throw new TransactionConfigurationException(
                     "Joined connections are not available in a native image", "Use JTA: distlock.txn.xa.enabled=true.");
         }
-        if (Modifier.isFinal(type.getModifiers())) {
-            throw new TransactionConfigurationException(
-                    "Transaction manager '%s' cannot join distributed transactions, because %s is final"
-                            .formatted(name, type.getName()),
-                    "Remove the final modifier, or declare a Kotlin class as open.");
-        }
+        requireNotFinal(type.getModifiers(), type.getName(), name);
+        ReflectionUtils.doWithMethods(
+                type,
+                method -> requireNotFinal(method.getModifiers(), type.getName() + "." + method.getName(), name),
+                ManagerSubclass::isObserved);
         Enhancer enhancer = new Enhancer() {
             @Override
             @SuppressWarnings("rawtypes")
@@ -110,5 +122,18 @@ final class ManagerSubclass implements MethodInterceptor {
         enhancer.setCallbackFilter(FILTER);
         enhancer.setCallbackTypes(new Class<?>[] {NoOp.class, MethodInterceptor.class});
         return enhancer.createClass();
+    }
+
+    private static boolean isObserved(Method method) {
+        return List.of(method.getParameterTypes()).equals(OBSERVED.get(method.getName()));
+    }
+
+    private static void requireNotFinal(int modifiers, String element, String name) {
+        if (Modifier.isFinal(modifiers)) {
+            throw new TransactionConfigurationException(
+                    "Transaction manager '%s' cannot join distributed transactions, because %s is final"
+                            .formatted(name, element),
+                    "Remove the final modifier, or declare a Kotlin class as open.");
+        }
     }
 }

@@ -1,0 +1,241 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Arrangements of pools, routers and wrappers either join, or say that they do not. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+class JoinedDataSourcesTests {
+
+    private final DataSource east = database();
+    private final DataSource west = database();
+    private final ApplicationContextRunner service = JoinedApplication.runner();
+
+    @Test
+    void routerKeepsItsOwnWayToPrepareAConnection() {
+        service.withBean("dataSource", Router.class, () -> new TenantRouter(east, west))
+                .run(context -> {
+                    Router router = context.getBean(Router.class);
+
+                    commit(context, () -> insert(router, "kept"));
+                    rollBack(context, () -> insert(router, "undone"));
+
+                    assertThat(notes(router)).containsExactly("kept");
+                    assertThat(notes(east)).isEmpty();
+                });
+    }
+
+    @Test
+    void routerInsideAWrapperIsRejected() {
+        Router router = new Router(east, west);
+        router.afterPropertiesSet();
+
+        service.withBean("dataSource", DataSource.class, () -> new Wrapper(router))
+                .run(context -> {
+                    DataSource wrapper = context.getBean(DataSource.class);
+
+                    assertThatThrownBy(() -> commit(context, () -> {
+                                insert(wrapper, "a");
+                                router.select("west");
+                                insert(wrapper, "b");
+                            }))
+                            .hasMessageContaining("'dataSource', which selects one of several pools");
+                    assertThat(notes(east)).isEmpty();
+                });
+    }
+
+    @Test
+    void routerWithoutTargetsAtStartupWorksOutsideDistributedTransactions() {
+        service.withBean("dataSource", DataSource.class, () -> new Router(east, west) {
+                    @Override
+                    public void afterPropertiesSet() {}
+
+                    @Override
+                    protected DataSource determineTargetDataSource() {
+                        return east;
+                    }
+                })
+                .run(context -> {
+                    DataSource router = context.getBean(DataSource.class);
+
+                    insert(router, "a");
+
+                    assertThatThrownBy(() -> commit(context, () -> insert(router, "b")))
+                            .hasMessageContaining("after startup");
+                    assertThat(notes(east)).containsExactly("a");
+                });
+    }
+
+    @Test
+    void targetOfARouterIsExemptedByItsKey() {
+        service.withBean("dataSource", Router.class, () -> new Router(east, west))
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=dataSource.west")
+                .run(this::assertThatOnlyWestIsExempt);
+    }
+
+    @Test
+    void targetOfARouterIsExemptedByItsBean() {
+        service.withBean("reports", DataSource.class, () -> west)
+                .withBean("dataSource", Router.class, () -> new Router(east, west))
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=reports")
+                .withUserConfiguration(RouterManager.class)
+                .run(context -> {
+                    assertThatOnlyWestIsExempt(context);
+
+                    rollBack(context, () -> new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                            .executeWithoutResult(status -> insert(context.getBean(Router.class), "c")));
+
+                    assertThat(notes(west)).containsExactly("b", "c");
+                });
+    }
+
+    @Test
+    void poolOverADriverBeanJoins() {
+        service.withBean("driver", DataSource.class, () -> east)
+                .withUserConfiguration(PoolOverDriver.class)
+                .run(context -> {
+                    rollBack(context, () -> insert(context.getBean("pool", DataSource.class), "a"));
+
+                    assertThat(notes(east)).isEmpty();
+                });
+    }
+
+    @Test
+    void beanThatWasNotPostProcessedIsReported(CapturedOutput output) {
+        service.withInitializer(context -> context.getBeanFactory().registerSingleton("early", west))
+                .withBean("dataSource", DataSource.class, () -> east)
+                .run(context -> assertThat(output)
+                        .contains("DataSource 'early' cannot join")
+                        .doesNotContain("DataSource 'dataSource' cannot join"));
+    }
+
+    @Test
+    void sqlOnAPoolThatIsNoBeanIsReported(CapturedOutput output) {
+        String warning = "runs SQL on a DataSource that is not a bean";
+        DataSource reports = database();
+
+        service.withBean("dataSource", DataSource.class, () -> east)
+                .withBean("reports", DataSource.class, () -> reports)
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=reports")
+                .run(context -> {
+                    DataSource joined = context.getBean("dataSource", DataSource.class);
+                    commit(context, () -> List.of(reports, joined, new LazyConnectionDataSourceProxy(joined))
+                            .forEach(known -> insert(known, "a")));
+                    assertThat(output).doesNotContain(warning);
+
+                    rollBack(context, () -> insert(west, "a"));
+
+                    assertThat(output).contains(warning);
+                });
+    }
+
+    private void assertThatOnlyWestIsExempt(ApplicationContext context) {
+        Router router = context.getBean(Router.class);
+
+        rollBack(context, () -> {
+            insert(router, "a");
+            router.select("west");
+            insert(router, "b");
+        });
+
+        assertThat(notes(east)).isEmpty();
+        assertThat(notes(west)).containsExactly("b");
+    }
+
+    static class Router extends AbstractRoutingDataSource {
+
+        private volatile String route = "east";
+
+        Router(DataSource east, DataSource west) {
+            super.setTargetDataSources(Map.of("east", east, "west", west));
+        }
+
+        public void select(String key) {
+            route = key;
+        }
+
+        @Override
+        protected Object determineCurrentLookupKey() {
+            return route;
+        }
+    }
+
+    static class TenantRouter extends Router {
+
+        TenantRouter(DataSource east, DataSource west) {
+            super(east, west);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection connection = super.getConnection();
+            connection.setSchema("TENANT");
+            return connection;
+        }
+    }
+
+    /** Like those of p6spy and datasource-proxy, it is no {@code DelegatingDataSource}. */
+    static class Wrapper extends AbstractDataSource {
+
+        private final DataSource target;
+
+        Wrapper(DataSource target) {
+            this.target = target;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return target.getConnection();
+        }
+
+        @Override
+        public Connection getConnection(String username, String password) throws SQLException {
+            return target.getConnection(username, password);
+        }
+    }
+
+    static class RouterManager {
+
+        @Bean
+        JdbcTransactionManager transactionManager(Router router) {
+            return new JdbcTransactionManager(router);
+        }
+    }
+
+    static class PoolOverDriver {
+
+        @Bean
+        HikariDataSource pool(DataSource driver) {
+            HikariConfig config = new HikariConfig();
+            config.setDataSource(driver);
+            return new HikariDataSource(config);
+        }
+    }
+}
