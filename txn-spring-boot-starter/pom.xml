@@ -196,6 +196,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- only for package testcontext, which the TestContext framework loads -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- extension points of OpenFeign and gRPC; microservice-tests runs them with their starters -->
     <dependency>
       <groupId>io.github.openfeign</groupId>

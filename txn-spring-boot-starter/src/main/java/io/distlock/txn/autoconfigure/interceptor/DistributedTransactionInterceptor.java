@@ -2,7 +2,11 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.io.Serial;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -11,6 +15,8 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Begins and ends the transaction around an annotated method, as Spring's {@code TransactionInterceptor} does, with the {@link
@@ -40,6 +46,33 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
         return found;
     }
 
+    /**
+     * In a {@code @Transactional} test, the method keeps the test's synchronizations, as it does without the annotation. It then shares the
+     * test's MyBatis sessions, and its callbacks follow the outcome of the test's transaction.
+     */
+    @Override
+    protected @Nullable Object invokeWithinTransaction(
+            Method method, @Nullable Class<?> targetClass, InvocationCallback invocation) throws Throwable {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !manager.get().beginsInTest()) {
+            return super.invokeWithinTransaction(method, targetClass, invocation);
+        }
+        List<TransactionSynchronization> inactive = new ArrayList<>();
+        swapSynchronizations(inactive);
+        try {
+            return super.invokeWithinTransaction(method, targetClass, () -> {
+                swapSynchronizations(inactive);
+                try {
+                    return invocation.proceedWithInvocation();
+                } finally {
+                    swapSynchronizations(inactive);
+                }
+            });
+        } finally {
+            swapSynchronizations(inactive);
+        }
+    }
+
     /** The exception of work that took part is the cause of a later refusal to commit. */
     @Override
     protected void completeTransactionAfterThrowing(
@@ -59,6 +92,14 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
         if (info != null) {
             warnIfCommitted(info, failure);
         }
+    }
+
+    /** Exchanges the synchronizations of this thread with those in the list. Their resources stay bound. */
+    private static void swapSynchronizations(List<TransactionSynchronization> inactive) {
+        List<TransactionSynchronization> active = TransactionSynchronizationManager.getSynchronizations();
+        Synchronizations.replace(inactive);
+        inactive.clear();
+        inactive.addAll(active);
     }
 
     /** Spring's rule surprises users of other coordinators, which roll back on every exception. */

@@ -93,6 +93,14 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         });
     }
 
+    /** Whether a transaction that begins now leaves its SQL in the local transaction of a {@code @Transactional} test. */
+    public boolean beginsInTest() {
+        return connections != null
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && ThreadTransaction.current().isEmpty()
+                && TestTransactions.isActive();
+    }
+
     /** The transaction of the status can only roll back from now on, and tells this cause. */
     public void setRollbackOnly(DefaultTransactionStatus status, Throwable cause) {
         if (status.hasTransaction() && !status.isCompleted()) {
@@ -157,7 +165,10 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                             ("Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the"
                                             + " changes of the other, each needs a connection, and they deadlock if both change one row.")
                                     .formatted(options.name()),
-                            "Put @DistributedTransaction on the outer method instead.");
+                            TestTransactions.isActive()
+                                    ? "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
+                                            + " the test's @Transactional with @AutoConfigureTestTransactions."
+                                    : "Put @DistributedTransaction on the outer method instead.");
         }
         try {
             return ThreadTransaction.begin(engines.engine(log), options);

@@ -1,0 +1,73 @@
+package io.distlock.txn.autoconfigure.testcontext;
+
+import io.distlock.txn.autoconfigure.ServiceList;
+import io.distlock.txn.autoconfigure.TransactionEngines;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Keeps the existing tests of an application working once it lists services. Such tests have no secret, their stubs do not vote, and they
+ * may empty their database or have none. The defaults have the lowest precedence, and do not apply if {@code distlock.txn.http.enabled} is
+ * set. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the context.
+ */
+final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
+
+    private static final Log logger = LogFactory.getLog(TestDefaults.class);
+    private static final String SOURCE = "distlockTestDefaults";
+    private static final String HTTP = "distlock.txn.http.enabled";
+    private static final String LOG_TYPE = "distlock.txn.log.type";
+
+    private final ConfigurableApplicationContext context;
+
+    TestDefaults(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+        if (isSet(HTTP)) {
+            return;
+        }
+        ConfigurableEnvironment environment = context.getEnvironment();
+        Map<String, Object> defaults = new HashMap<>();
+        if (!ServiceList.areListed(environment)) {
+            String hidden = isSet(ServiceList.PROPERTY) ? "" : HiddenConfiguration.services(context);
+            if (hidden.isBlank()) {
+                return;
+            }
+            defaults.put(ServiceList.PROPERTY, hidden);
+        }
+        defaults.put(HTTP, "false");
+        if (!isSet(LOG_TYPE)) {
+            defaults.put(LOG_TYPE, "memory");
+            defaults.put("distlock.txn.log.memory.allowed", "true");
+            defaults.put("distlock.txn.log.scope", "shared"); // a service log needs the application's name
+            defaults.put("distlock.txn.xa.startup-checks", "false"); // one database commits without preparing
+        }
+        environment.getPropertySources().addLast(new MapPropertySource(SOURCE, defaults));
+    }
+
+    /** A test slice has no transactions to warn about. */
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        if (context.getEnvironment().getPropertySources().contains(SOURCE)
+                && beans.getBeanNamesForType(TransactionEngines.class, false, false).length > 0) {
+            logger.warn(("In this test, transactions are neither propagated to other services nor accepted from them. Set %s=true to test"
+                            + " with real services.")
+                    .formatted(HTTP));
+        }
+    }
+
+    private boolean isSet(String property) {
+        return Binder.get(context.getEnvironment()).bind(property, String.class).isBound();
+    }
+}

@@ -1,0 +1,5 @@
+/** Defaults for the contexts of the Spring TestContext framework. A deployed application loads nothing from this package. */
+@NullMarked
+package io.distlock.txn.autoconfigure.testcontext;
+
+import org.jspecify.annotations.NullMarked;
