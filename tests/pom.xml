@@ -21,6 +21,7 @@
     <module>combined-tests</module>
     <module>kotlin-tests</module>
     <module>microservice-tests</module>
+    <module>adoption-tests</module>
     <module>message-tests</module>
     <module>documentation</module>
   </modules>

@@ -1,0 +1,2 @@
+DELETE FROM stock;
+INSERT INTO stock VALUES ('book', 1);
