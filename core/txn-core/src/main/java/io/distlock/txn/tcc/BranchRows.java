@@ -33,6 +33,12 @@ final class BranchRows {
     private static final String NOW = "%1$s";
 
     static final String KEY = "transaction_id = ? AND branch = ? AND participant = ?";
+
+    /**
+     * To be followed by the state. The function hides it from its index, which PostgreSQL would prefer to the key because it expects few
+     * open rows. It would then read all rows that are or recently were in that state.
+     */
+    static final String KEY_AND_STATE = KEY + " AND UPPER(state) = ";
     private static final String INSERT =
             """
             INSERT INTO distlock_txn_branch
@@ -41,11 +47,12 @@ final class BranchRows {
     private static final String SELECT = "SELECT state, arguments FROM distlock_txn_branch WHERE " + KEY;
     private static final String SELECT_LOCKING =
             "SELECT state, arguments FROM distlock_txn_branch b WHERE " + KEY + " ";
-    private static final String SELECT_TIME =
-            "SELECT updated_at FROM distlock_txn_branch WHERE " + KEY + " AND state = ?";
+    private static final String SELECT_TIME = "SELECT updated_at FROM distlock_txn_branch WHERE " + KEY_AND_STATE + "?";
     private static final String UPDATE =
-            "UPDATE distlock_txn_branch SET state = ?, updated_at = %1$s WHERE " + KEY + " AND state = ?";
+            "UPDATE distlock_txn_branch SET state = ?, updated_at = %1$s WHERE " + KEY_AND_STATE + "?";
     private static final String UPDATE_ARGUMENTS = "UPDATE distlock_txn_branch SET arguments = ? WHERE " + KEY;
+    private static final String UPDATE_EXPECTED_ARGUMENTS =
+            "UPDATE distlock_txn_branch SET arguments = ? WHERE " + KEY_AND_STATE + "? AND arguments = ?";
     private static final String SELECT_OPEN =
             """
             SELECT transaction_id, branch, updated_at, %1$s, created_at, left_millis FROM distlock_txn_branch
@@ -192,7 +199,7 @@ final class BranchRows {
     /** Returns false if the row is no longer as expected. */
     boolean replaceArguments(Connection connection, BranchId branch, BranchRow expected, String arguments)
             throws RowRaceException {
-        try (PreparedStatement update = prepare(connection, UPDATE_ARGUMENTS + " AND state = ? AND arguments = ?")) {
+        try (PreparedStatement update = prepare(connection, UPDATE_EXPECTED_ARGUMENTS)) {
             update.setString(1, arguments);
             int next = setKey(update, 2, branch);
             update.setString(next, expected.state().name());

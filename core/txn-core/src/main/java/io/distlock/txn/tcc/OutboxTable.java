@@ -25,7 +25,7 @@ public final class OutboxTable {
     /** How much of the content a listing returns. */
     public static final int HEAD_LENGTH = 4096;
 
-    private static final String ROW = " WHERE " + BranchRows.KEY + " AND state = 'SENDING'";
+    private static final String ROW = " WHERE " + BranchRows.KEY_AND_STATE + "'SENDING'";
     private static final String ALL = " FROM distlock_txn_branch WHERE participant = ? AND state = 'SENDING'";
     private static final String COLUMNS = "SELECT transaction_id, branch, created_at, updated_at, %1$s, ";
     private static final String HEADS = COLUMNS + "SUBSTRING(arguments, 1, " + HEAD_LENGTH + ")" + ALL;
