@@ -5,8 +5,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +29,11 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
     private static final Pattern SERVER_PARAMETER = Pattern.compile(
             "(?i)((pg)?host|(pg)?port|serverName|portNumber|instanceName|cloudSqlInstance|alloydbInstanceName"
                     + "|socketFactoryArg|unixSocketPath|localSocket|junixsocket[.]file)=.*");
+
+    /** By URL, because each TCC try and each message compares its location. */
+    private static final Map<String, String> ADDRESSES = new ConcurrentHashMap<>();
+
+    private static final int ADDRESSES_MAX = 256;
 
     private static final String SCHEMA_ON_SEARCH_PATH =
             """
@@ -86,7 +93,11 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
     }
 
     private static String address(Connection connection) throws SQLException {
-        return address(connection.getMetaData().getURL());
+        String url = String.valueOf(connection.getMetaData().getURL());
+        if (ADDRESSES.size() >= ADDRESSES_MAX) {
+            ADDRESSES.clear();
+        }
+        return ADDRESSES.computeIfAbsent(url, DatabaseLocation::address);
     }
 
     private static String platform(Connection connection) throws SQLException {

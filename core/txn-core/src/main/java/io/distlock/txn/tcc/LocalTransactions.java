@@ -23,6 +23,14 @@ public interface LocalTransactions {
      */
     <T extends @Nullable Object> T inTransaction(LocalWork<T> work) throws Exception;
 
+    /**
+     * As {@link #inTransaction}, for work that fails before it has any effect unless it finds an existing branch row. That row proves that
+     * the connection leads to the right database, so an implementation can omit its own check.
+     */
+    default <T extends @Nullable Object> T inTransactionOnExistingRow(LocalWork<T> work) throws Exception {
+        return inTransaction(work);
+    }
+
     /** What to do in a transaction. */
     @FunctionalInterface
     interface LocalWork<T extends @Nullable Object> {

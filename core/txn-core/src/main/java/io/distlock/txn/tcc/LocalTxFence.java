@@ -53,8 +53,11 @@ final class LocalTxFence implements BranchFence {
 
     @Override
     public void confirm(BranchId branch, Ending confirm) throws Exception {
+        if (confirmTriedHere(branch, confirm)) {
+            return;
+        }
         steps.step(connection -> {
-            BranchRow row = find(connection, branch).orElseThrow(() -> RowSteps.unknown(branch));
+            BranchRow row = rows.findForStep(connection, branch).orElseThrow(() -> RowSteps.unknown(branch));
             switch (row.state()) {
                 case TRIED -> end(connection, branch, row, BranchState.CONFIRMED, confirm);
                 case CONFIRMED, SENDING -> {}
@@ -65,10 +68,26 @@ final class LocalTxFence implements BranchFence {
         });
     }
 
+    /** Returns false unless the try ran in this process and its row is still TRIED. */
+    private boolean confirmTriedHere(BranchId branch, Ending confirm) throws Exception {
+        Optional<BranchRow> row = takeTriedHere(branch);
+        if (row.isEmpty()) {
+            return false;
+        }
+        try {
+            return steps.transactions().inTransactionOnExistingRow(connection -> {
+                end(connection, branch, row.get(), BranchState.CONFIRMED, confirm);
+                return true;
+            });
+        } catch (RowRaceException e) {
+            return false;
+        }
+    }
+
     @Override
     public void cancel(BranchId branch, boolean isKnown, Ending cancel) throws Exception {
         steps.step(connection -> {
-            Optional<BranchRow> row = find(connection, branch);
+            Optional<BranchRow> row = takeTriedHere(branch).or(() -> rows.findForStep(connection, branch));
             if (row.isEmpty() && isKnown) {
                 throw RowSteps.unknown(branch);
             } else if (row.isEmpty()) {
@@ -89,10 +108,8 @@ final class LocalTxFence implements BranchFence {
     }
 
     /** Saves the read after a try in this process: the conditional update fails if the row is no longer TRIED. */
-    private Optional<BranchRow> find(Connection connection, BranchId branch) {
-        return tried.takeArguments(branch)
-                .map(arguments -> new BranchRow(BranchState.TRIED, arguments))
-                .or(() -> rows.findForStep(connection, branch));
+    private Optional<BranchRow> takeTriedHere(BranchId branch) {
+        return tried.takeArguments(branch).map(arguments -> new BranchRow(BranchState.TRIED, arguments));
     }
 
     private void end(Connection connection, BranchId branch, BranchRow row, BranchState state, Ending method)

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ public final class ConnectionLockWait {
     private static final Logger log = LoggerFactory.getLogger(ConnectionLockWait.class);
 
     private static final int CAUSES_MAX = 20;
+    private static final String SHOW_LOCK_TIMEOUT = "SHOW lock_timeout";
 
     private final Connection connection;
     private volatile @Nullable Duration applied;
@@ -48,17 +50,29 @@ public final class ConnectionLockWait {
         applied = limit;
     }
 
-    /** Unlike a SELECT of set_config, SHOW and SET leave the snapshot and the isolation level to the application. */
+    /**
+     * Unlike a SELECT of set_config, SHOW and SET leave the snapshot and the isolation level to the application. They share a round trip on
+     * the driver's connection, where no filter such as Druid's rejects that. A shorter limit of the application is then set again.
+     */
     private void limitPostgres(Duration limit) throws SQLException {
-        Duration own = parse(query("SHOW lock_timeout"));
-        if (own.isZero() || own.compareTo(limit) > 0) {
-            execute("SET LOCAL lock_timeout = " + Math.max(1, limit.toMillis()));
+        Optional<PostgresSession> session = PostgresSession.of(connection);
+        Duration own = parse(
+                session.isPresent()
+                        ? query(session.get().connection(), SHOW_LOCK_TIMEOUT + "; " + setLockTimeout(limit))
+                        : query(connection, SHOW_LOCK_TIMEOUT));
+        boolean isOwnShorter = !own.isZero() && own.compareTo(limit) < 0;
+        if (isOwnShorter || session.isEmpty()) {
+            execute(setLockTimeout(isOwnShorter ? own : limit));
         }
+    }
+
+    private static String setLockTimeout(Duration limit) {
+        return "SET LOCAL lock_timeout = " + Math.max(1, limit.toMillis());
     }
 
     private void limitMySql(Duration limit) throws SQLException {
         long seconds = Math.max(1, Math.round(limit.toMillis() / 1000.0));
-        long own = Long.parseLong(query("SELECT @@SESSION.innodb_lock_wait_timeout"));
+        long own = Long.parseLong(query(connection, "SELECT @@SESSION.innodb_lock_wait_timeout"));
         if (own > seconds) {
             if (secondsToRestore == null) {
                 secondsToRestore = own;
@@ -114,6 +128,9 @@ public final class ConnectionLockWait {
 
     /** SHOW uses the largest unit that gives a whole number, and none for zero. */
     private static Duration parse(String shown) {
+        if (shown.equals("0")) {
+            return Duration.ZERO;
+        }
         long amount = Long.parseLong(shown.replaceAll("\\D", ""));
         return switch (shown.replaceAll("\\d", "")) {
             case "s" -> Duration.ofSeconds(amount);
@@ -133,11 +150,14 @@ public final class ConnectionLockWait {
         return product.equals("MySQL") || product.equals("MariaDB");
     }
 
-    private String query(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            return row.getString(1);
+    /** Returns the value of the first statement. */
+    private static String query(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+            try (ResultSet row = statement.getResultSet()) {
+                row.next();
+                return row.getString(1);
+            }
         }
     }
 

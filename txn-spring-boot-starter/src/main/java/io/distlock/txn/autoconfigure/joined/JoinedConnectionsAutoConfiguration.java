@@ -5,6 +5,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.local.JoinedWorkLimit;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
@@ -13,6 +14,9 @@ import io.distlock.txn.autoconfigure.xa.LocalXaBranches;
 import io.distlock.txn.autoconfigure.xa.XaProperties;
 import io.distlock.txn.autoconfigure.xa.XaResources;
 import io.distlock.txn.autoconfigure.xa.XaServerChecks;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -62,9 +66,10 @@ public final class JoinedConnectionsAutoConfiguration {
             LocalTransactionProxies limits,
             DistributedTransactionProperties properties,
             Environment environment) {
+        Map<DataSource, JoinedWorkLimit> known = new ConcurrentHashMap<>(); // finding a pool takes reflection
         JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
                 managers,
-                limits::limitOf,
+                dataSource -> known.computeIfAbsent(dataSource, limits::limitOf),
                 dataSources::isKnown,
                 new LockWaitLimit(properties.lockWait()),
                 new JoinedWarnings(ServiceList.atomicity(environment)));

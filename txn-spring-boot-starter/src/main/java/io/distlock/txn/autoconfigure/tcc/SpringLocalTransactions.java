@@ -37,9 +37,23 @@ final class SpringLocalTransactions implements LocalTransactions {
 
     @Override
     public <T extends @Nullable Object> T inTransaction(LocalWork<T> work) throws Exception {
-        if (home != null) {
-            home.locate();
+        HomeDatabase required = home;
+        if (required == null) {
+            return execute(work);
         }
+        required.locate();
+        return execute(connection -> {
+            required.require(connection);
+            return work.run(connection);
+        });
+    }
+
+    @Override
+    public <T extends @Nullable Object> T inTransactionOnExistingRow(LocalWork<T> work) throws Exception {
+        return execute(work);
+    }
+
+    private <T extends @Nullable Object> T execute(LocalWork<T> work) throws Exception {
         TransactionStatus status = begin();
         T result;
         try {
@@ -70,9 +84,6 @@ final class SpringLocalTransactions implements LocalTransactions {
     private <T extends @Nullable Object> T run(LocalWork<T> work) throws Exception {
         Connection connection = DataSourceUtils.getConnection(dataSource);
         try {
-            if (home != null) {
-                home.require(connection);
-            }
             return work.run(connection);
         } finally {
             DataSourceUtils.releaseConnection(connection, dataSource);

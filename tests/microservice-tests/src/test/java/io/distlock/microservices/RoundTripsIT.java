@@ -1,0 +1,146 @@
+package io.distlock.microservices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.Confirm;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+
+/** The round trips to PostgreSQL of a transaction that writes one row and calls one service, with joined connections. */
+class RoundTripsIT {
+
+    private static Cluster cluster;
+    private static ConfigurableApplicationContext order;
+    private static ConfigurableApplicationContext stock;
+
+    @BeforeAll
+    static void start() {
+        cluster = new Cluster();
+        stock = start("stock", "distlock.txn.http.targets.order.url=http://127.0.0.1:" + cluster.closedPort());
+        order = start("order", "distlock.txn.http.targets.stock.url=" + Cluster.address(stock));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static ConfigurableApplicationContext start(String service, String target) {
+        cluster.jdbc(service).sql("CREATE TABLE entry (n INT)").update();
+        return cluster.start(
+                service,
+                Application.class,
+                ServiceMode.JOINED.configuration(),
+                target,
+                "spring.datasource.url=" + cluster.url(service) + RecordingSockets.URL_PARAMETERS,
+                "distlock.txn.recovery.interval=1h");
+    }
+
+    @Test
+    void xaBranchAddsTheLockWaitLimitAndTwoPhases() throws Exception {
+        assertThat(roundTripsOf("/xa"))
+                .containsExactly(
+                        "BEGIN INSERT", // the initiator's work
+                        "BEGIN SHOW SET",
+                        "INSERT", // the work of the called service
+                        "PREPARE",
+                        "SELECT INSERT COMMIT", // the decision
+                        "COMMIT");
+    }
+
+    @Test
+    void tccBranchAddsItsRowAndThreeChecks() throws Exception {
+        assertThat(roundTripsOf("/tcc"))
+                .containsExactly(
+                        "BEGIN INSERT", // the initiator's work
+                        "SELECT", // the current schema
+                        "BEGIN INSERT", // the branch row
+                        "INSERT", // try
+                        "SELECT",
+                        "COMMIT",
+                        "SELECT INSERT COMMIT", // the decision
+                        "BEGIN UPDATE",
+                        "INSERT", // confirm
+                        "SELECT",
+                        "COMMIT");
+    }
+
+    /** The first transaction also opens connections and identifies the databases. */
+    private static List<String> roundTripsOf(String path) throws Exception {
+        transact(path);
+        RecordingSockets.REQUESTS.clear();
+        transact(path);
+        return List.copyOf(RecordingSockets.REQUESTS);
+    }
+
+    private static void transact(String path) throws Exception {
+        Cluster.inTransaction(order, () -> {
+            order.getBean(Entries.class).write();
+            order.getBean(RestClient.Builder.class)
+                    .build()
+                    .post()
+                    .uri(Cluster.address(stock) + path)
+                    .retrieve()
+                    .toBodilessEntity();
+        });
+    }
+
+    @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
+    @Import({Entries.class, Reservations.class})
+    static class Application {}
+
+    @RestController
+    static class Entries {
+
+        private final JdbcClient jdbc;
+
+        Entries(JdbcClient jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @PostMapping("/xa")
+        @Transactional
+        public void write() {
+            jdbc.sql("INSERT INTO entry VALUES (1)").update();
+        }
+    }
+
+    @RestController
+    @TccParticipant("reservations")
+    static class Reservations {
+
+        private final Entries entries;
+
+        Reservations(Entries entries) {
+            this.entries = entries;
+        }
+
+        @PostMapping("/tcc")
+        @Try
+        public void reserve() {
+            entries.write();
+        }
+
+        @Confirm
+        public void confirm() {
+            entries.write();
+        }
+
+        @Cancel
+        public void cancel() {}
+    }
+}
