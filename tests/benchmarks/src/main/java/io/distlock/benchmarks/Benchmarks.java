@@ -11,6 +11,7 @@ import io.distlock.benchmarks.process.ProcessCosts;
 import io.distlock.benchmarks.soak.Soak;
 import io.distlock.benchmarks.start.Starts;
 import io.distlock.benchmarks.txn.Transfers;
+import io.distlock.benchmarks.txn.UnannotatedMethod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,26 +64,18 @@ public final class Benchmarks {
     }
 
     private static Map<String, Subject> subjects(Arguments arguments) {
-        return new TreeMap<>(Map.of(
-                "redis",
-                new RedisLocks(arguments.locks(), arguments.latency()),
-                "redis-shedlock",
-                new RedisAgainstShedLock(),
-                "zookeeper",
-                new ZooKeeperLocks(arguments.locks()),
-                "quorum",
-                new QuorumLocks(),
-                "database",
-                new DatabaseLocks(arguments.locks(), arguments.latency(), arguments.databases()),
-                "transfers",
-                new Transfers(),
-                "orders",
-                new Orders(),
-                "process",
-                new ProcessCosts(),
-                "start",
-                new Starts(),
-                SOAK,
-                new Soak(arguments.soakDuration())));
+        Map<String, Subject> subjects = new TreeMap<>();
+        subjects.put("redis", new RedisLocks(arguments.locks(), arguments.latency()));
+        subjects.put("redis-shedlock", new RedisAgainstShedLock());
+        subjects.put("zookeeper", new ZooKeeperLocks(arguments.locks()));
+        subjects.put("quorum", new QuorumLocks());
+        subjects.put("database", new DatabaseLocks(arguments.locks(), arguments.latency(), arguments.databases()));
+        subjects.put("transfers", new Transfers());
+        subjects.put("unannotated", new UnannotatedMethod());
+        subjects.put("orders", new Orders());
+        subjects.put("process", new ProcessCosts());
+        subjects.put("start", new Starts());
+        subjects.put(SOAK, new Soak(arguments.soakDuration()));
+        return subjects;
     }
 }

@@ -1,8 +1,11 @@
 package io.distlock.benchmarks.application;
 
+import java.util.stream.Collectors;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.annotation.Configuration;
 
 /** Prepares Spring Boot applications that connect to nothing but the servers of their benchmark. Stateless. */
@@ -27,6 +30,14 @@ public final class Applications {
                         "spring.autoconfigure.exclude=" + LOCK4J,
                         "server.address=127.0.0.1",
                         "distlock.initialize-schema=always");
+    }
+
+    /** As {@link #of}, without any auto-configuration of distlock. */
+    public static SpringApplicationBuilder withoutDistlock(Class<?> configuration) {
+        String distlock = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> name.startsWith("io.distlock."))
+                .collect(Collectors.joining(","));
+        return of(configuration).properties("spring.autoconfigure.exclude=" + LOCK4J + "," + distlock);
     }
 
     /** An application with nothing but locks in a database, as the JDBC starter configures them. */

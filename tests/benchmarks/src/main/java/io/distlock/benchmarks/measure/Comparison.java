@@ -35,6 +35,11 @@ public record Comparison(int rounds, Duration length, Duration warmUp, long daem
                 rounds, Duration.ofSeconds(seconds), Duration.ofSeconds(6L * seconds), daemon, only, report);
     }
 
+    /** Divides the same time into more rounds with shorter turns. */
+    public Comparison inTurnsOf(Duration turn) {
+        return new Comparison(rounds * Math.toIntExact(length.dividedBy(turn)), turn, warmUp, daemon, only, report);
+    }
+
     public Comparison withWarmUp(Duration warmUp) {
         return new Comparison(rounds, length, warmUp, daemon, only, report);
     }

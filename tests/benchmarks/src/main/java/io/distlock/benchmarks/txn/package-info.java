@@ -1,5 +1,5 @@
 /**
- * Transfers between two databases: of this project, of Narayana and by hand.
+ * Transfers between two databases (with distlock, with Narayana and by hand), and the cost of distlock for a local transaction.
  *
  * <p>Internal: the whole package may change.
  */
