@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.distlock</groupId>
     <artifactId>distlock-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>distlock-tests</artifactId>
@@ -21,6 +21,7 @@
     <module>combined-tests</module>
     <module>kotlin-tests</module>
     <module>microservice-tests</module>
+    <module>adoption-tests</module>
     <module>message-tests</module>
     <module>documentation</module>
   </modules>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.distlock</groupId>
     <artifactId>distlock-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>txn-spring-boot-starter</artifactId>
@@ -195,6 +195,12 @@
           <artifactId>spring-security-crypto</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <!-- only for package testcontext, which the TestContext framework loads -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- extension points of OpenFeign and gRPC; microservice-tests runs them with their starters -->
     <dependency>
