@@ -4,11 +4,13 @@ import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -16,14 +18,15 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Keeps the existing tests of an application working once it lists services. Such tests have no secret, their stubs do not vote, and they
- * may empty their database or have none. The defaults have the lowest precedence, and do not apply if {@code distlock.txn.http.enabled} is
- * set. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the context.
+ * may empty their database or have none. The defaults have the lowest precedence, and do not apply if the context has a secret or sets {@code
+ * distlock.txn.http.enabled}. It runs after all context customizers and before conditions are evaluated. Confined to the thread that starts the context.
  */
 final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
 
     private static final Log logger = LogFactory.getLog(TestDefaults.class);
     private static final String SOURCE = "distlockTestDefaults";
     private static final String HTTP = "distlock.txn.http.enabled";
+    private static final String SECRET = "distlock.txn.secret";
     private static final String LOG_TYPE = "distlock.txn.log.type";
 
     private final ConfigurableApplicationContext context;
@@ -34,7 +37,7 @@ final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-        if (isSet(HTTP)) {
+        if (isSet(HTTP) || hasSecret()) {
             return;
         }
         ConfigurableEnvironment environment = context.getEnvironment();
@@ -61,10 +64,19 @@ final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         if (context.getEnvironment().getPropertySources().contains(SOURCE)
                 && beans.getBeanNamesForType(TransactionEngines.class, false, false).length > 0) {
-            logger.warn(("In this test, transactions are neither propagated to other services nor accepted from them. Set %s=true to test"
+            logger.warn(("In this test, transactions are neither propagated to other services nor accepted from them. Set %s to test"
                             + " with real services.")
-                    .formatted(HTTP));
+                    .formatted(SECRET));
         }
+    }
+
+    /** The binder leaves a placeholder without a value as it is. */
+    private boolean hasSecret() {
+        Binder binder = Binder.get(context.getEnvironment());
+        Map<String, String> keys = binder.bind("distlock.txn.http.keys", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of);
+        return Stream.concat(Stream.of(binder.bind(SECRET, String.class).orElseGet(() -> "")), keys.values().stream())
+                .anyMatch(secret -> !secret.isBlank() && !secret.startsWith("${"));
     }
 
     private boolean isSet(String property) {

@@ -28,13 +28,24 @@ class TestDefaultsTests {
     private Path directory;
 
     @Test
-    void listedServiceRunsAloneEvenIfItHasASecret() {
-        environment.withProperty(SERVICES, "order, stock").setProperty("distlock.txn.secret", "s".repeat(32));
+    void listedServiceRunsAloneIfItsSecretIsNotSet() {
+        environment.withProperty(SERVICES, "order, stock").setProperty("distlock.txn.secret", "${DISTLOCK_SECRET}");
 
         apply(getClass().getClassLoader());
 
         assertThat(environment.getProperty(HTTP)).isEqualTo("false");
         assertThat(environment.getProperty(LOG_TYPE)).isEqualTo("memory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock.txn.secret", "distlock.txn.http.keys.first"})
+    void serviceWithASecretRunsAsInProduction(String property) {
+        environment.withProperty(SERVICES, "order, stock").withProperty(property, "${DISTLOCK_SECRET}");
+        environment.setProperty("DISTLOCK_SECRET", "s".repeat(32));
+
+        apply(getClass().getClassLoader());
+
+        assertThat(environment.getPropertySources()).hasSize(1);
     }
 
     @ParameterizedTest
