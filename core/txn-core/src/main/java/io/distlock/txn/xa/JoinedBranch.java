@@ -7,12 +7,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The branch of a {@link JoinedPool} in one transaction, which all of its handles share. A local transaction becomes a savepoint. While the
@@ -20,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * to the thread of the transaction.
  */
 final class JoinedBranch {
+
+    private static final Logger log = LoggerFactory.getLogger(JoinedBranch.class);
+
+    /** MySQL and MariaDB reject a statement that would end an XA branch with this state. */
+    private static final String NOT_IN_XA = "XAE07";
 
     private final JoinedWork work;
     private final JoinedPool pool;
@@ -36,6 +44,7 @@ final class JoinedBranch {
 
     private boolean hasAttemptedWrite;
     private boolean hasOldSnapshot;
+    private boolean isRolledBackByDatabase;
 
     private JoinedBranch(JoinedWork work, JoinedPool pool, BorrowedConnection borrowed, PlainSession session) {
         this.work = work;
@@ -71,13 +80,13 @@ final class JoinedBranch {
     }
 
     private void enlist(@Nullable Integer isolation) throws SQLException, XAException {
-        Optional<JdbcDecisionLog> log = work.context().logIn(pool);
+        Optional<JdbcDecisionLog> decisions = work.context().logIn(pool);
         borrowed.setReadOnly(null);
         borrowed.setIsolation(isolation);
         // MySQL completes an XA branch only in auto-commit mode, which has no effect inside the branch.
-        borrowed.setAutoCommit(log.isEmpty());
-        if (log.isPresent()) {
-            work.context().enlist(new RidingBranch(pool.participant().name(), connection, log.get()));
+        borrowed.setAutoCommit(decisions.isEmpty());
+        if (decisions.isPresent()) {
+            work.context().enlist(new RidingBranch(pool.participant().name(), connection, decisions.get()));
             session.work().begin();
         } else {
             xa = pool.participant().open(work.transaction(), new Resource(), connection, session.detaches());
@@ -134,20 +143,32 @@ final class JoinedBranch {
         return local;
     }
 
-    /** @param local null in auto-commit mode */
+    /**
+     * Executes a statement in the branch.
+     *
+     * @param local null in auto-commit mode
+     * @param localSettings the settings that the statement changes until the end of its transaction
+     */
     @Nullable
-    Object execute(@Nullable LocalTransaction local, SqlEffect effect, Invocations.Call statement) throws Throwable {
+    Object execute(@Nullable LocalTransaction local, SqlEffect effect, List<String> localSettings, Invocations.Call statement) throws Throwable {
         requireUsable();
         session.work().requireOpen();
         boolean wasEmpty = isEmpty();
         count(local, effect);
         try {
-            return work.lockWaits().execute(connection.lockWait(), statement);
+            return work.lockWaits().execute(connection.lockWait(), () -> {
+                if (local != null && session.isPostgres()) {
+                    local.settings.remember(borrowed.connection(), localSettings);
+                }
+                return statement.run();
+            });
         } catch (SQLException e) {
-            if (local == null && (session.isPostgres() || SqlFailure.of(e) == SqlFailure.CONFLICT)) {
+            SqlFailure failure = SqlFailure.of(e);
+            isRolledBackByDatabase |= failure == SqlFailure.CONFLICT || failure == SqlFailure.CONNECTION;
+            if (local == null && (session.isPostgres() || failure == SqlFailure.CONFLICT)) {
                 autoCommitFailed(wasEmpty, e);
             }
-            throw e;
+            throw NOT_IN_XA.equals(e.getSQLState()) ? explained(e) : e;
         } finally {
             hasOldSnapshot |= local == null && !session.isPostgres();
         }
@@ -162,6 +183,23 @@ final class JoinedBranch {
             if (local != null) {
                 local.ownChanges++;
             }
+        }
+    }
+
+    /** The application is about to get the driver's connection, through which it can end the transaction. */
+    void exposeConnection() throws SQLException {
+        session.work().expose();
+    }
+
+    /** Called before a rollback, which would otherwise hide that it undoes only a part of the work. */
+    void warnIfCommittedEarly() {
+        if (hasWork() && !isRolledBackByDatabase && !isEnded() && session.work().wasEnded()) {
+            log.warn(
+                    "{} rolls back, but changes in '{}' may remain, because the application ended the database transaction earlier."
+                            + " Inside a distributed transaction, use neither COMMIT statements, procedures that commit, statements"
+                            + " that commit implicitly such as TRUNCATE on MySQL, nor commit() of an unwrapped connection",
+                    work,
+                    pool.participant().name());
         }
     }
 
@@ -188,6 +226,16 @@ final class JoinedBranch {
         }
     }
 
+    private SQLException explained(SQLException rejection) {
+        return new SQLException(
+                ("The database rejects this statement in %s. The usual cause is that it would commit, as DDL, TRUNCATE and"
+                                + " procedures with their own transaction do. Run it with REQUIRES_NEW, or outside the call: %s")
+                        .formatted(work, rejection.getMessage()),
+                rejection.getSQLState(),
+                rejection.getErrorCode(),
+                rejection);
+    }
+
     private boolean isWeakerThanPool() throws SQLException {
         Integer level = borrowed.isolation();
         return level != null && level < borrowed.originalIsolation();
@@ -198,6 +246,7 @@ final class JoinedBranch {
     }
 
     private void undoAll() {
+        warnIfCommittedEarly();
         try {
             restart(null);
         } catch (SQLException e) {
@@ -222,6 +271,7 @@ final class JoinedBranch {
         rolledBackToSavepoint();
         changes = 0;
         hasOldSnapshot = false;
+        isRolledBackByDatabase = false;
     }
 
     /** The resources of PostgreSQL and H2 change the commit mode without the pool noticing. */
@@ -249,6 +299,7 @@ final class JoinedBranch {
 
         private final @Nullable Savepoint savepoint;
         private final int changesBefore = changes;
+        private final LocalSettings settings = new LocalSettings();
 
         private int ownChanges;
 
@@ -261,6 +312,7 @@ final class JoinedBranch {
             hasOldSnapshot = true;
             try {
                 requireUsable();
+                settings.restore(borrowed.connection());
                 if (savepoint != null) {
                     borrowed.connection().releaseSavepoint(savepoint);
                 }

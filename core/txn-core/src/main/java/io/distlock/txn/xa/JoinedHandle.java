@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -142,7 +143,7 @@ final class JoinedHandle implements InvocationHandler {
 
     /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(JoinedStatement statement, SqlEffect effect, Invocations.Call execution) throws Throwable {
+    Object execute(JoinedStatement statement, SqlEffect effect, List<String> localSettings, Invocations.Call execution) throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
@@ -161,7 +162,7 @@ final class JoinedHandle implements InvocationHandler {
                     "This statement was created before %s first wrote to its database. Create it again".formatted(work),
                     "25000");
         }
-        return branch.execute(local, effect, execution);
+        return branch.execute(local, effect, localSettings, execution);
     }
 
     private void beforeIndependent(SqlEffect effect) {
@@ -283,10 +284,16 @@ final class JoinedHandle implements InvocationHandler {
         return Invocations.forward(configure(current()).connection(), method, arguments);
     }
 
-    /** The driver's own API, such as PostgreSQL's COPY, can write. */
+    /** The driver's own API, such as PostgreSQL's COPY, can write. Its connection can also commit. */
     private @Nullable Object unwrap(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         BorrowedConnection target = begin(SqlEffect.UNKNOWN);
-        activeBranch().ifPresent(branch -> branch.count(local, SqlEffect.UNKNOWN));
+        JoinedBranch branch = activeBranch().orElse(null);
+        if (branch != null) {
+            branch.count(local, SqlEffect.UNKNOWN);
+            if (arguments != null && arguments[0] instanceof Class<?> type && Connection.class.isAssignableFrom(type)) {
+                branch.exposeConnection();
+            }
+        }
         return Invocations.forward(target.connection(), method, arguments);
     }
 

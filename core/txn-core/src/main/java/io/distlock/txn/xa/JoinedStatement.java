@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each execution of a statement, with its effect, to the handle that created it. Confined to one thread, apart from {@code cancel}. */
@@ -117,14 +118,23 @@ final class JoinedStatement implements InvocationHandler {
 
     private @Nullable Object execute(Call call) throws Throwable {
         boolean isBatch = call.method.getName().endsWith("Batch");
+        SqlEffect effect = created.and(isBatch ? batch : effectOfText(call.arguments));
         try {
             return owner.execute(
-                    this, created.and(isBatch ? batch : effectOfText(call.arguments)), () -> call.on(statement));
+                    this, effect, effect == SqlEffect.UNKNOWN ? localSettings(call) : List.of(), () -> call.on(statement));
         } finally {
             if (isBatch) {
                 batched.clear();
             }
         }
+    }
+
+    private List<String> localSettings(Call execution) {
+        return Stream.concat(Stream.of(creation, execution), batched.stream())
+                .flatMap(call -> call.arguments != null && call.arguments[0] instanceof String sql
+                        ? LocalSettings.namesIn(sql).stream()
+                        : Stream.empty())
+                .toList();
     }
 
     private @Nullable Object forward(Call call) throws Throwable {

@@ -65,6 +65,7 @@ public final class JoinedWork {
     private final LockWaits lockWaits;
     private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
     private int withdrawableBranches;
+    private boolean isCommitting;
 
     public JoinedWork(Transaction transaction, Context context) {
         this.transaction = transaction;
@@ -118,7 +119,15 @@ public final class JoinedWork {
 
     /** Dooms the transaction if a handle has work that it neither committed nor rolled back. */
     public void beforeCompletion() {
+        isCommitting = true;
         branches.values().forEach(JoinedBranch::requireCompleted);
+    }
+
+    /** Called last before the transaction ends. Warns of committed work that a rollback cannot undo; a commit fails for such work. */
+    public void ending() {
+        if (!isCommitting || transaction.rollbackCause().isPresent()) {
+            branches.values().forEach(JoinedBranch::warnIfCommittedEarly);
+        }
     }
 
     Transaction transaction() {

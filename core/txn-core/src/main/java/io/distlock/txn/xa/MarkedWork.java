@@ -7,6 +7,8 @@ import java.sql.SQLException;
 /** Local work in MySQL and MariaDB, which end a transaction without telling at its commit. As thread-safe as the connection. */
 final class MarkedWork implements SessionWork {
 
+    private static final int NO_SUCH_SAVEPOINT = 1305;
+
     private final Connection connection;
     private TransactionMark mark = TransactionMark.NONE;
 
@@ -22,5 +24,15 @@ final class MarkedWork implements SessionWork {
     @Override
     public void requireUnharmed() throws SQLException {
         mark.require(connection);
+    }
+
+    @Override
+    public boolean wasEnded() {
+        try {
+            mark.require(connection);
+            return false;
+        } catch (SQLException e) {
+            return e.getCause() instanceof SQLException cause && cause.getErrorCode() == NO_SUCH_SAVEPOINT;
+        }
     }
 }

@@ -1,7 +1,9 @@
 package io.distlock.txn.xa;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Optional;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
@@ -48,6 +50,15 @@ final class PostgresSession {
     /** After an error, until somebody rolls back. */
     boolean isFailed() {
         return driver.getTransactionState() == TransactionState.FAILED;
+    }
+
+    /** The start time of the current transaction, independent of the session's time zone. Begins one if there is none. */
+    String transactionStart() throws SQLException {
+        try (Statement statement = driver.createStatement();
+                ResultSet row = statement.executeQuery("SELECT extract(epoch FROM now())")) {
+            row.next();
+            return row.getString(1);
+        }
     }
 
     /** Asks the server to end the statement that it executes, if any; connects for that. */

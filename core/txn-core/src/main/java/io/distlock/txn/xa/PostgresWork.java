@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work in a session of PostgreSQL. After an error the server gives the transaction up, also where the work has swallowed that error; it then
@@ -18,6 +19,9 @@ final class PostgresWork implements SessionWork {
     private boolean begun;
     private boolean endedByWork;
 
+    /** Identifies the transaction once the work has the driver's connection. */
+    private @Nullable String startTime;
+
     PostgresWork(PostgresSession session) {
         this.session = session;
     }
@@ -27,6 +31,7 @@ final class PostgresWork implements SessionWork {
         watching = true;
         begun = false;
         endedByWork = false;
+        startTime = null;
     }
 
     @Override
@@ -34,12 +39,10 @@ final class PostgresWork implements SessionWork {
         if (!watching) {
             return;
         }
-        boolean isIdle = session.isIdle();
-        endedByWork |= begun && isIdle;
-        begun |= !isIdle;
+        observeState();
         if (endedByWork) {
             throw new SQLException(
-                    "The work has ended its transaction itself with a COMMIT or ROLLBACK statement: changes committed"
+                    "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed"
                             + " that way remain, and the rest rolls back. Let the distributed transaction complete it",
                     ENDED_BY_WORK);
         }
@@ -47,6 +50,7 @@ final class PostgresWork implements SessionWork {
 
     @Override
     public void requireUnharmed() throws SQLException {
+        compareStartTime();
         requireOpen();
         if (session.isFailed()) {
             throw new SQLException(
@@ -55,7 +59,41 @@ final class PostgresWork implements SessionWork {
     }
 
     @Override
+    public void expose() throws SQLException {
+        if (watching && startTime == null && !session.isFailed()) {
+            requireOpen();
+            startTime = session.transactionStart();
+        }
+    }
+
+    @Override
+    public boolean wasEnded() {
+        if (!watching) {
+            return false;
+        }
+        observeState();
+        try {
+            compareStartTime();
+        } catch (SQLException e) {
+            // The rollback fails too, and reports it.
+        }
+        return endedByWork;
+    }
+
+    @Override
     public void end() {
         watching = false;
+    }
+
+    private void observeState() {
+        boolean isIdle = session.isIdle();
+        endedByWork |= begun && isIdle;
+        begun |= !isIdle;
+    }
+
+    private void compareStartTime() throws SQLException {
+        if (watching && startTime != null && !session.isFailed()) {
+            endedByWork |= session.isIdle() || !startTime.equals(session.transactionStart());
+        }
     }
 }

@@ -29,6 +29,14 @@ interface SessionWork {
     /** @throws SQLException if the work must roll back, though the database would not tell it */
     default void requireUnharmed() throws SQLException {}
 
+    /** Prepares to detect that the work ends its transaction through the driver's connection, between two checks. */
+    default void expose() throws SQLException {}
+
+    /** Whether the transaction is no longer the one that the work began in. Only a rollback may follow. */
+    default boolean wasEnded() {
+        return false;
+    }
+
     /** May be repeated. */
     default void end() {}
 }

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
+import com.mysql.cj.jdbc.JdbcConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -17,6 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.postgresql.core.BaseConnection;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 
 /**
@@ -102,7 +110,54 @@ class DifferentialIT {
 
         @TestFactory
         Stream<DynamicTest> sessionSettings() {
-            return compare(Stream.of(JdbcCases.schemas(), JdbcCases.enforcedReadOnly()));
+            return compare(Stream.of(JdbcCases.schemas(), JdbcCases.localSettings(), JdbcCases.enforcedReadOnly()));
+        }
+
+        @Test
+        @ExtendWith(OutputCaptureExtension.class)
+        void earlyCommitIsReported(CapturedOutput output) {
+            Consumer<Work> commitThroughDriver = w -> w.connection(connection -> {
+                Connection driver = driverConnection(connection);
+                try (Statement statement = driver.createStatement()) {
+                    statement.execute("INSERT INTO note (name, body) VALUES ('a', 'new')");
+                    driver.commit();
+                    statement.execute("INSERT INTO note (name, body) VALUES ('b', 'new')");
+                }
+            });
+            Consumer<Work> commitStatement = w -> {
+                w.insert("a");
+                w.jdbc().execute("COMMIT");
+            };
+
+            for (Consumer<Work> commit : List.of(commitThroughDriver, commitStatement)) {
+                Outcome committed = joined.run(w -> w.bean(Services.class).distributed(() -> commit.accept(w)));
+                Outcome rolledBack = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                    commit.accept(w);
+                    w.decline();
+                }));
+
+                assertThat(committed)
+                        .isEqualTo(new Outcome(List.of("a=new"), List.of("UnexpectedRollbackException"), List.of()));
+                assertThat(rolledBack.rows()).containsExactly("a=new");
+            }
+            joined.run(w -> w.bean(Services.class).distributed(() -> {
+                w.insert("a");
+                w.decline();
+            }));
+
+            assertThat(output.getAll().lines())
+                    .filteredOn(line -> line.contains("the application ended the database transaction earlier"))
+                    .hasSize(2);
+        }
+
+        private Connection driverConnection(Connection handle) throws SQLException {
+            for (Class<? extends Connection> type :
+                    List.of(BaseConnection.class, JdbcConnection.class, org.mariadb.jdbc.Connection.class)) {
+                if (handle.isWrapperFor(type)) {
+                    return handle.unwrap(type);
+                }
+            }
+            throw new AssertionError("Unknown driver");
         }
 
         @Test

@@ -160,6 +160,21 @@ final class JdbcCases {
     }
 
     /** A pooler in transaction mode does not keep the schema either. */
+    static List<Case> localSettings() {
+        String current = "SELECT concat(current_setting('app.tenant', true), ' in ', current_schema())";
+        return !DatabaseServer.isPostgres()
+                ? List.of()
+                : List.of(Case.of("SET LOCAL ends with its transaction", w -> {
+                    w.required(() -> {
+                        w.insert("a");
+                        w.jdbc().execute("SET LOCAL search_path = information_schema");
+                        w.result(w.jdbc().queryForObject("SELECT set_config('app.tenant', ?, true)", String.class, "acme"));
+                        w.result(w.jdbc().queryForObject(current, String.class));
+                    });
+                    w.required(() -> w.result(w.jdbc().queryForObject(current, String.class)));
+                }));
+    }
+
     static List<Case> schemas() {
         return DatabaseServer.isPostgres() && !DatabaseServer.isDefault()
                 ? List.of()

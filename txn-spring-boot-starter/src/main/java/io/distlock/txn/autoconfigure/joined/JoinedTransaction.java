@@ -267,6 +267,7 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     public void ending() {
         isEnding = true;
         locals.ending();
+        work.ending();
         callbacks.registerDeferred();
     }
 
