@@ -50,19 +50,18 @@ public final class DistlockContender {
     private List<String> properties(String service) {
         List<String> properties = new ArrayList<>(List.of(
                 "distlock.initialize-schema=always",
-                "distlock.txn.xa.enabled=" + xa,
-                "distlock.txn.log.scope=" + (sharedLog ? "shared" : "service"),
-                "distlock.txn.http.enabled=true",
-                "distlock.txn.http.secret=" + secret,
-                "distlock.txn.http.services=" + String.join(",", Deployment.SERVICES)));
+                "distlock.txn.services=" + String.join(",", Deployment.SERVICES),
+                "distlock.txn.secret=" + secret));
         for (String target : Deployment.SERVICES) {
             properties.add("distlock.txn.http.targets.%s.url=%s".formatted(target, deployment.url(target)));
         }
-        // With TCC, the order row commits with the decision, so the log must be in the order database.
-        String logDatabase = xa ? "log" : "order";
-        if (sharedLog && !logDatabase.equals(service)) {
-            properties.add("distlock.txn.log.jdbc.url=" + deployment.jdbcUrl(logDatabase));
-            properties.add("distlock.txn.log.jdbc.username=postgres");
+        if (sharedLog) {
+            properties.add("distlock.txn.log.scope=shared");
+            // The order row commits with the decision, so the log is in the order database.
+            if (!service.equals("order")) {
+                properties.add("distlock.txn.log.jdbc.url=" + deployment.jdbcUrl("order"));
+                properties.add("distlock.txn.log.jdbc.username=postgres");
+            }
         }
         return properties;
     }

@@ -20,7 +20,6 @@ record Books(Database order, Database stock, Database account) {
     private static final String TAKEN = "SELECT id, 1000000000 - free FROM ledger WHERE free <> 1000000000 ORDER BY 1";
 
     static Books create(PostgresServer server, String contender, String schema) throws SQLException {
-        server.createDatabase(contender + "_log");
         return new Books(
                 Database.create(server, contender + "_order", schema),
                 Database.create(server, contender + "_stock", schema),

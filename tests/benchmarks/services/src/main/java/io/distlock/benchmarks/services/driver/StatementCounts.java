@@ -53,7 +53,7 @@ record StatementCounts(PostgresServer server, Path log) {
         Map<String, Integer> counts = new LinkedHashMap<>();
         for (Matcher entry = statement.matcher(entries); entry.find(); ) {
             String sql = entry.group(2)
-                    .replaceAll("'[^']*'", "?")
+                    .replaceAll("'[^']*'|(?<== )\\d+", "?")
                     .replace("|", "\\|")
                     .strip();
             counts.merge("%s: %.130s".formatted(entry.group(1), sql), 1, Integer::sum);
