@@ -17,10 +17,12 @@ function apiFiles(description) {
     if (!statement) {
         return [];
     }
-    if (statement === 'every public type') {
-        return fs.readdirSync(folder).filter(name => name.endsWith('.java')).map(name => `${folder}/${name}`);
-    }
-    return [description, ...[...statement.matchAll(/\{@link (\w+)}/g)].map(type => `${folder}/${type[1]}.java`)];
+    const names = statement === 'every public type'
+        ? fs.readdirSync(folder).filter(name => name.endsWith('.java') && name !== 'package-info.java')
+        : [...statement.matchAll(/\{@link (\w+)}/g)].map(type => `${type[1]}.java`);
+    // Auto-configurations have no public members, and their annotations crash the javadoc of JDK 17.
+    const files = names.filter(name => !name.endsWith('AutoConfiguration.java')).map(name => `${folder}/${name}`);
+    return files.length > 0 ? [description, ...files] : [];
 }
 
 const jars = modules
