@@ -1,4 +1,4 @@
-// Prints the arguments of javadoc for the public API: the types that each package-info.java declares after "API:".
+// Prints the arguments of javadoc for the public API: the packages whose package-info.java says "API:".
 import {execFileSync} from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,20 +10,14 @@ const descriptions = execFileSync('git', ['ls-files', `*${SOURCES}/*/package-inf
     .filter(file => file && !/^(samples|tests)\/|\/src\/it\//.test(file));
 const modules = [...new Set(descriptions.map(file => file.slice(0, file.indexOf(SOURCES))))];
 
-function apiFiles(description) {
+/** Whether a package declares API other than auto-configurations, which have no public members. */
+function hasApi(description) {
     const text = fs.readFileSync(description, 'utf8').replace(/\s*\n \*\s*/g, ' ');
-    const statement = text.match(/<p>API: (every public type|.*?; the rest may change)/)?.[1];
-    const folder = path.dirname(description);
-    if (!statement) {
-        return [];
-    }
-    const names = statement === 'every public type'
-        ? fs.readdirSync(folder).filter(name => name.endsWith('.java') && name !== 'package-info.java')
-        : [...statement.matchAll(/\{@link (\w+)}/g)].map(type => `${type[1]}.java`);
-    // Auto-configurations have no public members, and their annotations crash the javadoc of JDK 17.
-    const files = names.filter(name => !name.endsWith('AutoConfiguration.java')).map(name => `${folder}/${name}`);
-    return files.length > 0 ? [description, ...files] : [];
+    const statement = text.match(/<p>API: (every public type|.*?; the rest may change)/)?.[1] ?? '';
+    return /every public type|\{@link \w+(?<!AutoConfiguration)}/.test(statement);
 }
+
+const packages = descriptions.filter(hasApi).map(file => path.dirname(file).split(`${SOURCES}/`)[1].replaceAll('/', '.'));
 
 const jars = modules
     .flatMap(module => fs.readFileSync(`${module}/target/site-class-path`, 'utf8').trim().split(path.delimiter))
@@ -39,4 +33,4 @@ const options = [
     '-group', 'Transactions', 'io.distlock.txn*',
     '-group', 'Consensus', 'io.distlock.consensus*',
 ];
-console.log([...options, ...descriptions.flatMap(apiFiles)].map(argument => JSON.stringify(argument)).join('\n'));
+console.log([...options, ...packages].map(argument => JSON.stringify(argument)).join('\n'));

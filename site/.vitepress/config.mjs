@@ -19,7 +19,7 @@ function chapters(frontPage) {
 /** Splits names such as distlock.txn.lock-wait at their punctuation, and Chinese text into words. Also runs in the browser. */
 function tokenize(text) {
     const words = new Intl.Segmenter('zh', {granularity: 'word'}).segment(text.replace(/[._:]/g, ' '));
-    return [...words].filter(word => word.isWordLike).map(word => word.segment);
+    return [...words].filter(word => word.isWordLike && !/^[a-z]$/i.test(word.segment)).map(word => word.segment);
 }
 
 function renderBlocks(markdown) {
