@@ -62,6 +62,7 @@ final class Deployment implements AutoCloseable {
                                 .query()
                                 .listOfRows())
                         .isEmpty();
+                assertThat(hasOrderedMessages(database(service))).isFalse();
             }
             assertThat(server.preparedTransactions()).isZero();
         });
@@ -70,6 +71,11 @@ final class Deployment implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+    }
+
+    private static boolean hasOrderedMessages(JdbcClient database) {
+        return database.sql("SELECT to_regclass('distlock_txn_message') IS NOT NULL").query(Boolean.class).single()
+                && database.sql("SELECT EXISTS (SELECT 1 FROM distlock_txn_message)").query(Boolean.class).single();
     }
 
     private int port(String service) {

@@ -2,58 +2,130 @@ package io.distlock.txn.messaging;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
-import java.util.ArrayList;
+import io.distlock.txn.tcc.OutboxParticipant.Attachment;
+import io.distlock.txn.tcc.OutboxParticipant.Content;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** The messages of one call in a distributed transaction, in memory until its vote. Thread-safe: guarded by itself. */
+/** The messages of one call in a distributed transaction, in memory until its vote or {@link #write}. Thread-safe. */
 public final class MessageBranch {
 
     private final Transaction transaction;
-    private final MessageQuota quota;
-    private final List<StoredMessage> messages = new ArrayList<>();
-    private boolean closed;
+    private final BranchId branch;
+    private final MessageTables tables;
+    private final MessageParticipant participant;
 
-    MessageBranch(Transaction transaction, BranchId branch) {
+    /** Guards all below. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final MessageBuffer buffer;
+    private final Set<String> withdrawnAfterWrite = new HashSet<>();
+    private boolean isStored;
+    private boolean isClosed;
+
+    MessageBranch(Transaction transaction, BranchId branch, MessageTables tables, MessageParticipant participant) {
         this.transaction = transaction;
-        this.quota = new MessageQuota(branch);
+        this.branch = branch;
+        this.tables = tables;
+        this.participant = participant;
+        this.buffer = new MessageBuffer(branch, tables.isOrdered());
     }
 
     /** Adds the message that the serializer makes for an id, and returns that id. */
     public String add(Function<String, StoredMessage> serializer) {
-        StoredMessage message = serializer.apply(nextId());
-        synchronized (this) {
+        String id = locked(() -> {
             requireOpen();
-            var unused = quota.admit(message);
-            messages.add(message);
-        }
-        return message.id();
+            return buffer.nextId();
+        });
+        MessageLine message = MessageLine.of(serializer.apply(id));
+        return locked(() -> {
+            requireOpen();
+            buffer.add(message);
+            return id;
+        });
     }
 
     /** Removes a message because the part of the work that sent it has rolled back. */
-    public synchronized void withdraw(String id) {
-        messages.removeIf(message -> message.id().equals(id));
+    public void withdraw(String id) {
+        var unused = locked(() -> buffer.remove(id) || (isStored && !isClosed && withdrawnAfterWrite.add(id)));
     }
 
-    Transaction transaction() {
-        return transaction;
+    /**
+     * Gives ordered messages their place now, because locks are released before the vote. A failure dooms the transaction, since the rows
+     * may or may not be there. Blocks.
+     */
+    public void write() {
+        lock.lock();
+        try {
+            if (tables.isOrdered() && !isClosed && !buffer.isEmpty()) {
+                Content content = orderedContent();
+                isStored = true;
+                participant.storeEarly(branch, content);
+            }
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            IllegalStateException failure =
+                    new IllegalStateException("The messages of branch %s cannot be stored".formatted(branch), e);
+            transaction.setRollbackOnly(failure);
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
     }
 
-    /** Returns the content of the row; empty if there are no messages. */
-    synchronized String close() {
-        closed = true;
-        String content = messages.isEmpty() ? "" : MessageLines.write(messages, 0, "");
-        messages.clear();
-        return content;
+    /** Accepts no more messages, and returns what remains to be stored. */
+    Content close() {
+        return locked(() -> {
+            isClosed = true;
+            return tables.isOrdered() ? orderedContent() : releasedContent();
+        });
     }
 
-    private synchronized String nextId() {
-        requireOpen();
-        return quota.nextId();
+    private Content releasedContent() {
+        List<MessageLine> messages = buffer.drain();
+        String text = messages.isEmpty()
+                ? ""
+                : MessageLines.write(new MessageLines.Head(messages.get(0).address().lane(), 0, ""))
+                        + messages.stream().map(MessageLine::text).collect(Collectors.joining());
+        return new Content(text, transaction.remaining(), false, Optional.empty());
+    }
+
+    private Content orderedContent() {
+        List<MessageLine> messages = buffer.drain();
+        Set<String> withdrawn = Set.copyOf(withdrawnAfterWrite);
+        withdrawnAfterWrite.clear();
+        Attachment rows = connection -> {
+            if (!withdrawn.isEmpty()) {
+                tables.messages().erase(connection, branch, withdrawn);
+            }
+            var unused = tables.messages().insert(connection, MessageTable.NAME, branch, messages, true);
+        };
+        return new Content(
+                isStored || !messages.isEmpty() ? MessageLines.ORDERED : "",
+                transaction.remaining(),
+                isStored,
+                messages.isEmpty() && withdrawn.isEmpty() ? Optional.empty() : Optional.of(rows));
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void requireOpen() {
-        if (closed) {
+        if (isClosed) {
             throw new IllegalStateException(
                     "Transaction %s is completing and accepts no more messages".formatted(transaction.id()));
         }

@@ -14,14 +14,18 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stored format of a branch's messages: ASCII lines of JSON, a {@link Head} followed by one line per message. A listing reads only the
- * head, and a message is added by appending its line. Stateless.
+ * head, and a message is added by appending its line. A row of the ordered format holds one message line. Stateless.
  */
 final class MessageLines {
 
     /** The room for message lines. The rest of a row is kept for the head. */
     static final int LENGTH_MAX = OutboxTable.LENGTH_MAX - OutboxTable.HEAD_LENGTH;
 
+    /** The content of a branch whose messages are in the {@link MessageTable}. */
+    static final String ORDERED = "{\"version\":2}\n";
+
     private static final int VERSION = 1;
+    private static final String BEFORE_ID = "{\"id\":\"";
 
     /** An escaped character takes six, so the head fits whatever the error says. */
     private static final int ESCAPED_ERROR_LENGTH_MAX = 300;
@@ -89,11 +93,20 @@ final class MessageLines {
 
     static List<StoredMessage> messages(String content) {
         var unused = head(content);
+        return content.lines().skip(1).map(MessageLines::message).toList();
+    }
+
+    static StoredMessage message(String line) {
         try {
-            return content.lines().skip(1).map(MessageLines::message).toList();
+            return message(JSON.readTree(line));
         } catch (JacksonException e) {
             throw unreadable(e);
         }
+    }
+
+    /** Returns the id from the beginning of a message line. */
+    static String idOf(String line) {
+        return line.substring(BEFORE_ID.length(), line.indexOf('"', BEFORE_ID.length()));
     }
 
     private static String write(Head head, int errorLengthMax) {
@@ -106,8 +119,7 @@ final class MessageLines {
                 + "\n";
     }
 
-    private static StoredMessage message(String text) {
-        JsonNode line = JSON.readTree(text);
+    private static StoredMessage message(JsonNode line) {
         Map<String, String> fields = new LinkedHashMap<>();
         line.required("fields")
                 .properties()

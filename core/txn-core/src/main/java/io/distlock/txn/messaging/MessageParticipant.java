@@ -7,16 +7,24 @@ import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.ManualSettlement;
 import io.distlock.txn.tcc.OutboxParticipant;
 import io.distlock.txn.tcc.OutboxTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The participant that holds the messages of distributed transactions, in one branch per call. Thread-safe. */
 public final class MessageParticipant extends OutboxParticipant implements PendingMessages {
 
-    private final OutboxTable table;
+    private static final int LISTED_MESSAGES_MAX = 100;
+
+    private final MessageTables tables;
     private final MessageRelay relay;
 
     /** Not by id: two calls of one transaction are two objects, and two branches. */
@@ -24,10 +32,25 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     private final Map<BranchId, MessageBranch> unprepared = new ConcurrentHashMap<>();
 
-    public MessageParticipant(OutboxTable table, MessageRelay relay) {
-        super(table);
-        this.table = table;
+    public MessageParticipant(MessageTables tables, MessageRelay relay) {
+        super(tables.branches());
+        this.tables = tables;
         this.relay = relay;
+    }
+
+    /**
+     * Begins the messages of a plain transaction, which are listed like a branch.
+     *
+     * @param qualifier returns the name by which the transaction's connection reaches a table
+     * @param random makes the ids unique among all instances
+     */
+    public LocalMessages local(UnaryOperator<String> qualifier, RandomGenerator random) {
+        HexFormat hex = HexFormat.of();
+        TransactionId id = new TransactionId(hex.toHexDigits(random.nextLong()), hex.toHexDigits(random.nextLong()), 1);
+        BranchId branch = new BranchId(id, "1", name());
+        return tables.isOrdered()
+                ? new LocalLaneMessages(tables.messages(), qualifier.apply(MessageTable.NAME), relay, branch)
+                : new LocalBranchMessages(tables.branches(), qualifier.apply(OutboxTable.NAME), relay, branch);
     }
 
     public boolean hasBranchOf(Transaction transaction) {
@@ -45,16 +68,32 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
         return enlisted;
     }
 
-    @Override
-    protected Optional<Content> take(BranchId branch) {
-        return Optional.ofNullable(unprepared.remove(branch))
-                .map(messages ->
-                        new Content(messages.close(), messages.transaction().remaining()));
+    void storeEarly(BranchId branch, Content content) throws Exception {
+        store(branch, content);
     }
 
     @Override
-    protected void committed(BranchId branch, String content) {
-        relay.deliver(branch, MessageLines.head(content).lane());
+    protected Optional<Content> take(BranchId branch) {
+        return Optional.ofNullable(unprepared.remove(branch)).map(MessageBranch::close);
+    }
+
+    @Override
+    protected boolean hasAttachment(String content) {
+        return content.equals(MessageLines.ORDERED);
+    }
+
+    @Override
+    protected Runnable release(Connection connection, BranchId branch, String content) throws SQLException {
+        if (hasAttachment(content)) {
+            List<Long> lanes = tables.messages().release(connection, branch);
+            return () -> relay.committed(lanes);
+        }
+        return () -> relay.committed(branch, MessageLines.head(content).lane(), content.length());
+    }
+
+    @Override
+    protected void eraseAttachment(Connection connection, BranchId branch) throws SQLException {
+        tables.messages().erase(connection, branch);
     }
 
     @Override
@@ -64,14 +103,16 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     @Override
     public boolean isOpen(BranchId branch) throws Exception {
-        return undelivered(branch).isPresent();
+        return undelivered(branch).isPresent() || !orderedMessages(branch, 1).isEmpty();
     }
 
     /** Omits the payloads, which can be large and binary. */
     @Override
     public Map<String, String> arguments(BranchId branch) throws Exception {
-        List<StoredMessage> messages =
-                undelivered(branch).map(MessageLines::messages).orElse(List.of());
+        Optional<String> released = undelivered(branch).filter(content -> !hasAttachment(content));
+        List<StoredMessage> messages = released.isPresent()
+                ? MessageLines.messages(released.get())
+                : orderedMessages(branch, LISTED_MESSAGES_MAX);
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < messages.size(); i++) {
             values.put("messages[" + i + "].id", messages.get(i).id());
@@ -83,26 +124,37 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
 
     @Override
     public boolean settle(BranchId branch, Decision decision, String note) throws Exception {
-        return discard(branch, decision, MessageLines.settled(note));
+        return discard(branch, decision, MessageLines.settled(note))
+                || (decision == Decision.COMMIT
+                        && tables.hasOrderedFormat()
+                        && tables.messages().discard(branch));
     }
 
     @Override
     public List<Pending> pending(int limit) throws Exception {
-        return table.oldestHeads(limit).stream()
-                .map(MessageParticipant::pending)
-                .toList();
+        return pending(tables.branches().oldestHeads(limit), Optional.empty(), limit);
     }
 
     @Override
     public List<Pending> pendingOf(TransactionId transaction) throws Exception {
-        return table.headsOf(transaction).stream()
-                .map(MessageParticipant::pending)
+        return pending(tables.branches().headsOf(transaction), Optional.of(transaction), Integer.MAX_VALUE);
+    }
+
+    private List<Pending> pending(List<OutboxTable.Entry> released, Optional<TransactionId> transaction, int limit)
+            throws Exception {
+        List<Pending> ordered = tables.hasOrderedFormat() ? tables.messages().pending(transaction, limit) : List.of();
+        return Stream.concat(released.stream().map(MessageParticipant::pending), ordered.stream())
+                .limit(limit)
                 .toList();
+    }
+
+    private List<StoredMessage> orderedMessages(BranchId branch, int limit) throws Exception {
+        return tables.hasOrderedFormat() ? tables.messages().messagesOf(branch, limit) : List.of();
     }
 
     private MessageBranch enlist(Transaction transaction) {
         BranchId branch = transaction.enlist(name());
-        MessageBranch messages = new MessageBranch(transaction, branch);
+        MessageBranch messages = new MessageBranch(transaction, branch, tables, this);
         unprepared.put(branch, messages);
         var unused = transaction.completion().whenComplete((outcome, failure) -> take(branch));
         return messages;

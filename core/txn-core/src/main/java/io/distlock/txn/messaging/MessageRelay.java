@@ -1,249 +1,236 @@
 package io.distlock.txn.messaging;
 
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.tcc.OutboxTable;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers committed messages. The instance that commits a branch delivers it at once. A row that nobody has updated for the retry interval
- * has failed or lost its instance, and any instance takes it over. Two instances can deliver the same row after a pause, which only causes
- * duplicates. Thread-safe.
+ * Delivers the committed messages of both stored formats. One thread calls {@link Run#run}, which does all reading, sending and deleting in
+ * batches. Others call {@link #monitor} and {@link #guardLease}, which must also work while that thread waits for the database.
+ * Thread-safe in this sense.
  */
 public final class MessageRelay {
 
+    /** How often {@link #guardLease} must be called. */
+    public static final Duration GUARD_INTERVAL = Duration.ofMillis(500);
+
     private static final Logger log = LoggerFactory.getLogger(MessageRelay.class);
 
-    /** Rows beyond these limits stay in the table until a poll finds room for them. */
-    private static final int DELIVERIES_MAX = 50_000;
-
-    private static final int LANE_LENGTH_MAX = 1000;
-
-    /** Lower, because a delivery that moves on from another lane has its messages in memory. */
-    private static final int LANE_LENGTH_MAX_FOR_STARTED = 100;
-
-    private static final int PAGE_SIZE = 500;
-    private static final int PAGES_PER_POLL = 10;
     private static final int POLLS_PER_INTERVAL = 5;
-    private static final int BACKOFF_INTERVALS_MAX = 5;
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration MONITOR_INTERVAL_MAX = Duration.ofSeconds(2);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
-    private final OutboxTable table;
+    /** How many calls of {@link #monitor} share one search for the tables of the ordered format. */
+    private static final int MONITORS_PER_SEARCH = 15;
+
+    private final MessageTables tables;
     private final MessageSender sender;
     private final Duration retryInterval;
-    private final Lanes lanes;
     private final LongSupplier nanoTime;
-    private final Map<BranchId, Delivery> deliveries = new ConcurrentHashMap<>();
+    private final RandomGenerator random;
+    private final RelayWarnings backlogWarnings;
+    private final Semaphore signal = new Semaphore(0);
 
+    private volatile @Nullable Run current;
     private volatile OutboxTable.Backlog backlog = new OutboxTable.Backlog(0, Duration.ZERO);
-    private volatile long nextWarningNanos;
 
-    /** Where the next poll continues, so that one destination's backlog cannot hide other rows. Confined to the polling thread. */
-    private Instant cursor = Instant.EPOCH;
+    /** Set once there are ordered messages, also if this instance writes none. */
+    private volatile boolean deliversOrdered;
 
-    /** @param threads block while a broker does not respond */
+    /** Confined to the monitoring thread. */
+    private long monitors;
+
+    /** @param random makes ids unique among all instances */
     public MessageRelay(
-            OutboxTable table, MessageSender sender, Duration retryInterval, Executor threads, LongSupplier nanoTime) {
-        this.table = table;
+            MessageTables tables,
+            MessageSender sender,
+            Duration retryInterval,
+            LongSupplier nanoTime,
+            RandomGenerator random) {
+        this.tables = tables;
         this.sender = sender;
         this.retryInterval = retryInterval;
-        this.lanes = new Lanes(threads);
         this.nanoTime = nanoTime;
-        this.nextWarningNanos = nanoTime.getAsLong();
+        this.random = random;
+        this.backlogWarnings = new RelayWarnings(nanoTime);
+        this.deliversOrdered = tables.isOrdered();
     }
 
-    /** How often {@link #poll} must be called. */
-    public Duration pollInterval() {
-        return retryInterval.dividedBy(POLLS_PER_INTERVAL);
+    /** How often {@link #monitor} must be called. */
+    public Duration monitorInterval() {
+        return Collections.min(List.of(retryInterval.dividedBy(POLLS_PER_INTERVAL), MONITOR_INTERVAL_MAX));
     }
 
-    /** The undelivered branches of all instances, as of the last poll. */
+    /** What all instances have not delivered, as of the last {@link #monitor}. */
     public OutboxTable.Backlog backlog() {
         return backlog;
     }
 
-    /** Whether this instance has no delivery queued or running. */
-    public boolean isIdle() {
-        return deliveries.isEmpty();
+    /**
+     * Begins to accept commits.
+     *
+     * @param threads for senders that block while a broker does not respond
+     */
+    public Run start(Executor threads) {
+        Run run = new Run(threads);
+        current = run;
+        return run;
     }
 
-    /** To be called when the executor has dropped its tasks, so that polls find their rows again after a restart. */
-    public void forgetQueued() {
-        lanes.clear();
-        deliveries.clear();
-    }
-
-    /** Renews the rows that this instance is delivering, and queues those that are due. Blocks; call it from one thread. */
-    public void poll() {
+    /** Measures the backlog, and warns if it is about as old as the retry interval. Blocks; call it from one thread at a time. */
+    public void monitor() {
         try {
-            table.renew(deliveries.values().stream()
-                    .filter(Delivery::needsRenewal)
-                    .map(delivery -> delivery.branch)
-                    .toList());
-            backlog = table.backlog();
-            boolean more = backlog.size() > 0;
-            for (int page = 0; more && page < PAGES_PER_POLL; page++) {
-                more = queueNextPage();
+            if (!tables.hasOrderedFormat() && monitors++ % MONITORS_PER_SEARCH == 0) {
+                searchOrderedFormat();
+            }
+            OutboxTable.Backlog found = tables.branches().backlog();
+            if (tables.hasOrderedFormat()) {
+                OutboxTable.Backlog ordered = tables.messages().backlog();
+                found = new OutboxTable.Backlog(
+                        found.size() + ordered.size(), Collections.max(List.of(found.age(), ordered.age())));
+                if (ordered.size() > 0 && !deliversOrdered) {
+                    deliversOrdered = true;
+                    wake();
+                }
+            }
+            backlog = found;
+            if (found.age().compareTo(retryInterval.minus(monitorInterval())) >= 0) {
+                backlogWarnings.warn(
+                        ("Committed messages are not being delivered in time: %d are pending, the oldest for %d ms. Check the broker,"
+                                        + " and the endpoint 'transactions' for errors and undecided transactions")
+                                .formatted(found.size(), found.age().toMillis()));
             }
         } catch (Exception e) {
-            warn("Undelivered messages cannot be read from the database; this is retried", e);
+            backlogWarnings.warn("Undelivered messages cannot be read from the database; this is retried", e);
         }
     }
 
-    /** Queues a branch that this instance has just committed. Does not block. */
-    void deliver(BranchId branch, String lane) {
-        queue(new Delivery(branch, true), lane);
+    /** Aborts the messages in flight if other instances may take them over. */
+    public void guardLease() {
+        Run run = current;
+        if (run != null && run.lanes.isLost()) {
+            sender.abort();
+        }
     }
 
-    private boolean queueNextPage() throws Exception {
-        List<OutboxTable.Entry> due = table.headsAfter(cursor, PAGE_SIZE).stream()
-                .takeWhile(entry -> entry.isIdleFor(retryInterval))
-                .toList();
-        for (OutboxTable.Entry entry : due) {
+    /** Announces lanes of the ordered format that have new messages. Does not block. */
+    void committed(Collection<Long> lanes) {
+        Run run = current;
+        if (run != null && deliversOrdered) {
+            run.lanes.committed(lanes);
+        }
+    }
+
+    /** Announces a row of the released format that this instance has just committed. Does not block. */
+    void committed(BranchId branch, String lane, int length) {
+        Run run = current;
+        if (run != null && run.released instanceof BranchSource source) {
+            source.committed(branch, lane, length);
+        }
+    }
+
+    private void searchOrderedFormat() {
+        try {
+            tables.messages().look();
+        } catch (Exception e) {
+            log.debug("Table {} cannot be read, so it has no messages of this service", MessageTable.NAME, e);
+        }
+    }
+
+    private void wake() {
+        if (signal.availablePermits() == 0) {
+            signal.release();
+        }
+    }
+
+    /** The relay from one start to its stop. Confined to one thread, except for {@link #stop}. */
+    public final class Run implements Runnable {
+
+        private final RelayWarnings warnings = new RelayWarnings(nanoTime);
+        private final Dispatcher dispatcher;
+        private final LaneSource lanes;
+        private final MessageSource released;
+        private volatile @Nullable Long stoppedNanos;
+
+        private Run(Executor threads) {
+            this.dispatcher = new Dispatcher(sender, threads, MessageRelay.this::wake, warnings);
+            RelayContext context =
+                    new RelayContext(dispatcher, sender, retryInterval, MessageRelay.this::wake, warnings, nanoTime);
+            this.lanes = new LaneSource(tables.messages(), context, random);
+            this.released = tables.isOrdered()
+                    ? new BranchMover(tables.branches(), tables.messages(), context)
+                    : new BranchSource(tables.branches(), context, retryInterval.dividedBy(POLLS_PER_INTERVAL));
+        }
+
+        /** Delivers messages until {@link #stop}, or until the thread is interrupted. */
+        @Override
+        public void run() {
             try {
-                queue(
-                        new Delivery(entry.branch(), false),
-                        MessageLines.head(entry.content()).lane());
-            } catch (IllegalStateException e) {
-                warn("Messages of branch %s cannot be delivered".formatted(entry.branch()), e);
-            }
-        }
-        boolean more = due.size() == PAGE_SIZE;
-        cursor = more ? due.get(PAGE_SIZE - 1).updatedAt() : Instant.EPOCH;
-        return more;
-    }
-
-    private void queue(Delivery delivery, String lane) {
-        if (deliveries.size() < DELIVERIES_MAX
-                && deliveries.putIfAbsent(delivery.branch, delivery) == null
-                && !lanes.offer(lane, LANE_LENGTH_MAX, () -> delivery.run(lane))) {
-            deliveries.remove(delivery.branch);
-        }
-    }
-
-    /** An outage fails many rows in the same way, so most failures are logged at DEBUG. The console has the error of each. */
-    private void warn(String problem, Throwable failure) {
-        if (failure instanceof InterruptedException) {
-            Thread.currentThread().interrupt();
-        }
-        long now = nanoTime.getAsLong();
-        if (now - nextWarningNanos >= 0 && !Thread.currentThread().isInterrupted()) {
-            nextWarningNanos = now + WARNING_INTERVAL.toNanos();
-            log.warn("{}: {}", problem, Printable.of(failure));
-        }
-        log.debug(problem, failure);
-    }
-
-    /** One attempt to deliver a row. It runs in one lane at a time, and follows the lanes of its messages. */
-    private final class Delivery {
-
-        private final BranchId branch;
-        private final boolean committedHere;
-        private final long queuedNanos = nanoTime.getAsLong();
-        private final Queue<StoredMessage> remaining = new ArrayDeque<>();
-        private int attempts;
-        private String lastError = "";
-        private volatile long startedNanos;
-        private volatile boolean started;
-
-        Delivery(BranchId branch, boolean committedHere) {
-            this.branch = branch;
-            this.committedHere = committedHere;
-        }
-
-        boolean needsRenewal() {
-            return started
-                    && nanoTime.getAsLong() - startedNanos >= pollInterval().toNanos();
-        }
-
-        void run(String lane) {
-            boolean moved = false;
-            try {
-                moved = (started || start()) && sendIn(lane);
-            } catch (Exception e) {
-                warn("The delivery of branch %s could not be recorded; it is retried".formatted(branch), e);
+                for (long wait = step(); !isFinished(); wait = step()) {
+                    var unused = signal.tryAcquire(Math.min(wait, GUARD_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             } finally {
-                if (!moved) {
-                    deliveries.remove(branch);
-                }
+                close();
             }
         }
 
-        /** Returns false if the row has ended or belongs to another instance. */
-        private boolean start() throws Exception {
-            OutboxTable.Entry entry = table.find(branch).orElse(null);
-            if (entry == null) {
-                return false;
-            }
-            boolean isOwn = committedHere && nanoTime.getAsLong() - queuedNanos < retryInterval.toNanos();
-            if (!isOwn && !entry.isIdleFor(retryInterval)) {
-                return false;
-            }
-            // A row that was just committed lasts until the first renewal, which saves this write.
-            if (entry.isIdleFor(pollInterval().multipliedBy(2)) && !table.claim(entry)) {
-                return false;
-            }
-            MessageLines.Head head = MessageLines.head(entry.content());
-            attempts = head.attempts();
-            lastError = head.lastError();
-            remaining.addAll(MessageLines.messages(entry.content()));
-            startedNanos = nanoTime.getAsLong();
-            started = true;
-            return true;
+        /** Makes {@link #run} return within about five seconds. What is not delivered by then stays for another instance. */
+        public void stop() {
+            stoppedNanos = nanoTime.getAsLong();
+            wake();
         }
 
-        /** Returns true if the delivery continues in another lane. */
-        private boolean sendIn(String lane) throws Exception {
-            for (StoredMessage message = remaining.peek(); message != null; message = remaining.peek()) {
-                String next = message.lane();
-                if (!next.equals(lane)) {
-                    return moveTo(next);
-                }
+        /** Does the work that is due, and returns the nanoseconds until there is more. */
+        long step() {
+            dispatcher.run();
+            long wait = Long.MAX_VALUE;
+            for (MessageSource source : sources()) {
                 try {
-                    sender.send(message);
-                } catch (Exception | LinkageError e) {
-                    failed(message, e);
-                    return false;
+                    wait = Math.min(wait, source.step());
+                } catch (Exception | OutOfMemoryError e) {
+                    warnings.warn("Messages cannot be read from or updated in the database; this is retried", e);
+                    wait = Math.min(wait, PAUSE_AFTER_FAILURE.toNanos());
                 }
-                remaining.remove();
             }
-            table.complete(branch);
-            return false;
+            return wait;
         }
 
-        private boolean moveTo(String lane) throws Exception {
-            if (lanes.offer(lane, LANE_LENGTH_MAX_FOR_STARTED, () -> run(lane))) {
-                return true;
+        private boolean isFinished() {
+            Long stopped = stoppedNanos;
+            return stopped != null
+                    && (nanoTime.getAsLong() - stopped >= DRAIN_TIMEOUT.toNanos()
+                            || sources().stream().allMatch(MessageSource::isIdle));
+        }
+
+        private void close() {
+            if (!dispatcher.isIdle()) {
+                sender.abort();
             }
-            postpone(Duration.ZERO);
-            return false;
+            for (MessageSource source : sources()) {
+                try {
+                    source.close();
+                } catch (Exception e) {
+                    log.debug("The relay has stopped without the database; other instances take over", e);
+                }
+            }
         }
 
-        private void failed(StoredMessage message, Throwable failure) throws Exception {
-            attempts++;
-            lastError = "Message %s for '%s': %s"
-                    .formatted(message.id(), Printable.of(message.address()), Printable.of(failure));
-            warn(
-                    "Message %s for '%s' has committed but is not delivered; it is retried, and listed by the endpoint 'transactions'"
-                            .formatted(message.id(), Printable.of(message.address())),
-                    failure);
-            postpone(retryInterval.multipliedBy(Math.min(attempts - 1, BACKOFF_INTERVALS_MAX)));
-        }
-
-        /** Stores only the remaining messages, so that a retry does not repeat the delivered ones. */
-        private void postpone(Duration delay) throws Exception {
-            started = false;
-            table.postpone(branch, MessageLines.write(List.copyOf(remaining), attempts, lastError), delay);
+        private List<MessageSource> sources() {
+            return deliversOrdered ? List.of(released, lanes) : List.of(released);
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.distlock.txn.messaging;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A serialized message, which can be delivered without the application's classes.
@@ -12,16 +15,50 @@ import java.util.Map;
  */
 public record StoredMessage(String id, String broker, String template, String destination, Map<String, String> fields) {
 
-    /** The fields by which Kafka and RabbitMQ messages keep their order while nothing fails. */
+    /** The fields by which Kafka and RabbitMQ messages keep their order. */
     public static final String KEY = "key";
 
     public static final String ROUTING_KEY = "routingKey";
 
-    /** How many messages are in flight to one destination at a time. */
+    /** The partition that a Kafka message names. */
+    public static final String PARTITION = "partition";
+
+    /** Instances of the first release have this many messages in flight to one destination. */
     private static final int LANES_PER_DESTINATION = 4;
 
     public StoredMessage {
         fields = Map.copyOf(fields);
+    }
+
+    /** Throws {@link IllegalArgumentException} if this much data cannot be stored. Call it before the data is encoded. */
+    public static void requireStorable(String destination, long bytes) {
+        long bytesMax = MessageLines.LENGTH_MAX / 4 * 3;
+        if (bytes > bytesMax) {
+            throw new IllegalArgumentException(
+                    "The message for '%s' is too large: it has %d bytes, and the limit is %d. Send a reference instead of the data"
+                            .formatted(destination, bytes, bytesMax));
+        }
+    }
+
+    Optional<String> key() {
+        return Optional.ofNullable(fields.getOrDefault(KEY, fields.get(ROUTING_KEY)));
+    }
+
+    /** Identifies the topic or exchange. The default exchange stands for its queues. */
+    String target() {
+        return broker + "/" + (destination.isEmpty() ? address() : destination);
+    }
+
+    /** Identifies the messages that an instance sends in order. Those without a key count as one key per partition. */
+    String sequence() {
+        return target() + key().map(key -> "/key/" + key).orElseGet(() -> "/partition/" + fields.get(PARTITION));
+    }
+
+    /** Returns a copy with only the fields that determine where and in which order the message is delivered. */
+    StoredMessage withoutPayload() {
+        Map<String, String> kept = new HashMap<>(fields);
+        kept.keySet().retainAll(Set.of(KEY, ROUTING_KEY));
+        return new StoredMessage(id, broker, template, destination, kept);
     }
 
     /** The topic, or the exchange and routing key. A Kafka key is business data, and is not shown. */
@@ -29,7 +66,7 @@ public record StoredMessage(String id, String broker, String template, String de
         return fields.containsKey(ROUTING_KEY) ? destination + "/" + fields.get(ROUTING_KEY) : destination;
     }
 
-    /** Messages of one lane are delivered one after the other. Destinations have separate lanes, so one cannot block another. */
+    /** The lane in the head of the released format. Its part before the last slash identifies the destination. */
     String lane() {
         return "%s/%08x/%d"
                 .formatted(

@@ -11,8 +11,9 @@ package io.distlock.txn.messaging;
  * }
  * }</pre>
  *
- * <p>Messages are stored in the database and delivered in the background, at least once. Those of one call to a service are delivered in the
- * order in which they were sent; there is no order between transactions. Thread-safe.
+ * <p>Messages are stored in the database and delivered in the background, at least once. With {@code
+ * distlock.txn.messages.ordered=true}, messages with the same destination and key keep their order, also across transactions and instances.
+ * Otherwise, those of one call to a service keep their order, and those of one thread and key do while nothing fails. Thread-safe.
  */
 public interface TransactionalMessages {
 

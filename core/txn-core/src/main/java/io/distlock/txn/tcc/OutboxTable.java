@@ -10,14 +10,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * One participant's SENDING rows in {@code distlock_txn_branch}: content that has committed and is not delivered yet. Whoever delivers a row
  * keeps its {@code updated_at} current, so an idle row is free for any instance. Times are the database's. Thread-safe; all methods block.
  */
 public final class OutboxTable {
+
+    public static final String NAME = "distlock_txn_branch";
 
     /** The capacity of a row, in characters. */
     public static final int LENGTH_MAX = ArgumentRecord.LENGTH_MAX;
@@ -27,10 +36,23 @@ public final class OutboxTable {
 
     private static final String ROW = " WHERE " + BranchRows.KEY_AND_STATE + "'SENDING'";
     private static final String ALL = " FROM distlock_txn_branch WHERE participant = ? AND state = 'SENDING'";
-    private static final String COLUMNS = "SELECT transaction_id, branch, created_at, updated_at, %1$s, ";
+    private static final String COLUMNS = "SELECT transaction_id, branch, created_at, updated_at, %1$s, CHAR_LENGTH(arguments), ";
     private static final String HEADS = COLUMNS + "SUBSTRING(arguments, 1, " + HEAD_LENGTH + ")" + ALL;
     private static final String UPDATE = "UPDATE distlock_txn_branch SET ";
     private static final String TOUCH = UPDATE + "updated_at = %1$s";
+    private static final String INSERT =
+            " (transaction_id, branch, participant, state, arguments, created_at, updated_at) VALUES (?, ?, ?, 'SENDING', ?, %1$s, %1$s)";
+
+    /** Only the row of a distributed transaction has a deadline, and its coordinator may ask for it again. */
+    private static final String DELETE_LOCAL = "DELETE FROM " + NAME + ROW + " AND left_millis IS NULL";
+
+    private static final String CONFIRM = TOUCH + ", state = 'CONFIRMED', arguments = ''" + ROW;
+
+    /** All instances lock rows in this order, so that they cannot deadlock. It keeps the rows of a transaction in sequence. */
+    private static final Comparator<BranchId> LOCK_ORDER = Comparator.<BranchId, String>comparing(
+                    branch -> branch.transaction().toString())
+            .thenComparingInt(branch -> branch.branch().length())
+            .thenComparing(BranchId::branch);
 
     private final String participant;
     private final RowSteps steps;
@@ -46,8 +68,9 @@ public final class OutboxTable {
      * A row.
      *
      * @param readAt the database's time when it was read
+     * @param length of the whole content
      */
-    public record Entry(BranchId branch, Instant createdAt, Instant updatedAt, Instant readAt, String content) {
+    public record Entry(BranchId branch, Instant createdAt, Instant updatedAt, Instant readAt, int length, String content) {
 
         public Duration age() {
             return readAt.isBefore(createdAt) ? Duration.ZERO : Duration.between(createdAt, readAt);
@@ -69,27 +92,77 @@ public final class OutboxTable {
         return steps;
     }
 
-    /** Inserts a row in the application's transaction, whose commit releases it for delivery. */
-    public void insert(Connection connection, BranchId branch, String content) throws SQLException {
-        try {
-            rows.insert(connection, branch, new BranchRow(BranchState.SENDING, content));
-        } catch (RowRaceException e) {
-            throw new SQLException(e.getMessage(), e);
+    /** Takes the content of a row, in the transaction that ends the row. */
+    @FunctionalInterface
+    public interface Receiver {
+
+        void receive(Connection connection, Entry entry) throws SQLException;
+    }
+
+    /**
+     * Inserts a row in the application's transaction, whose commit releases it for delivery.
+     *
+     * @param table the name by which this connection reaches the table
+     */
+    public void insert(Connection connection, String table, BranchId branch, String content) throws SQLException {
+        try (PreparedStatement insert = rows.prepare(connection, "INSERT INTO " + table + INSERT)) {
+            insert.setString(BranchRows.setKey(insert, 1, branch), content);
+            insert.executeUpdate();
         }
     }
 
     /** Extends a row of {@link #insert} in the same transaction; false if a rollback to a savepoint has removed it. */
-    public boolean append(Connection connection, BranchId branch, String content) throws SQLException {
-        try (PreparedStatement update = rows.prepare(connection, TOUCH + ", arguments = CONCAT(arguments, ?)" + ROW)) {
+    public boolean append(Connection connection, String table, BranchId branch, String content) throws SQLException {
+        try (PreparedStatement update = rows.prepare(
+                connection, "UPDATE " + table + " SET updated_at = %1$s, arguments = CONCAT(arguments, ?)" + ROW)) {
             update.setString(1, content);
             BranchRows.setKey(update, 2, branch);
             return update.executeUpdate() > 0;
         }
     }
 
-    /** Returns the row with its whole content. */
-    public Optional<Entry> find(BranchId branch) throws Exception {
-        return steps.scan(connection -> find(connection, branch));
+    /** Deletes a row of {@link #insert} in the same transaction and returns its content; empty as for {@link #append}. */
+    public Optional<String> take(Connection connection, String table, BranchId branch) throws SQLException {
+        try (PreparedStatement select = rows.prepare(connection, "SELECT arguments FROM " + table + ROW)) {
+            BranchRows.setKey(select, 1, branch);
+            try (ResultSet row = select.executeQuery()) {
+                if (!row.next()) {
+                    return Optional.empty();
+                }
+                String content = row.getString(1);
+                update(connection, "DELETE FROM " + table + ROW, List.of(branch));
+                return Optional.of(content);
+            }
+        }
+    }
+
+    /** Returns those of the rows that exist, with their whole content. */
+    public Map<BranchId, Entry> find(List<BranchId> branches) throws Exception {
+        Map<BranchId, Entry> found = new HashMap<>();
+        if (branches.isEmpty()) {
+            return found;
+        }
+        // Only the primary key is in the condition, because the index on the state would lead to the whole backlog.
+        String sql = COLUMNS + "arguments, state FROM " + NAME + " WHERE "
+                + String.join(" OR ", Collections.nCopies(branches.size(), "(" + BranchRows.KEY + ")"));
+        return steps.scan(connection -> {
+            try (PreparedStatement select = rows.prepare(connection, sql)) {
+                int index = 1;
+                for (BranchId branch : branches) {
+                    index = BranchRows.setKey(select, index, branch);
+                }
+                BranchClock clock = BranchClock.of(connection);
+                try (ResultSet row = select.executeQuery()) {
+                    while (row.next()) {
+                        if (row.getString("state").equals(BranchState.SENDING.name())) {
+                            Entry entry = entry(row, clock);
+                            found.put(entry.branch(), entry);
+                        }
+                    }
+                }
+                return found;
+            }
+        });
     }
 
     /** Returns the heads of the rows that were last updated after the given time, least recently updated first. */
@@ -139,20 +212,30 @@ public final class OutboxTable {
         });
     }
 
-    /** Takes the row over; false if somebody else has updated it since it was read. */
-    public boolean claim(Entry entry) throws Exception {
+    /** Takes rows over, and returns those that nobody else has updated since they were read. */
+    public Set<BranchId> claim(List<Entry> entries) throws Exception {
+        if (entries.isEmpty()) {
+            return Set.of();
+        }
         return steps.once(connection -> {
+            BranchClock clock = BranchClock.of(connection);
+            Set<BranchId> claimed = new HashSet<>();
             try (PreparedStatement update = rows.prepare(connection, TOUCH + ROW + " AND updated_at = ?")) {
-                BranchClock.of(connection).set(update, BranchRows.setKey(update, 1, entry.branch()), entry.updatedAt());
-                return update.executeUpdate() > 0;
+                for (Entry entry : inLockOrder(entries)) {
+                    clock.set(update, BranchRows.setKey(update, 1, entry.branch()), entry.updatedAt());
+                    if (update.executeUpdate() > 0) {
+                        claimed.add(entry.branch());
+                    }
+                }
             }
+            return claimed;
         });
     }
 
-    /** Keeps other instances from taking the rows over. One transaction per row, so that two instances cannot deadlock. */
-    public void renew(Collection<BranchId> branches) throws Exception {
-        for (BranchId branch : branches) {
-            update(TOUCH + ROW, branch);
+    /** Keeps other instances from taking the rows over. */
+    public void renew(List<BranchId> branches) throws Exception {
+        if (!branches.isEmpty()) {
+            steps.once(connection -> update(connection, TOUCH + ROW, branches));
         }
     }
 
@@ -172,18 +255,56 @@ public final class OutboxTable {
         });
     }
 
-    /** Ends a delivered row and erases its content. */
-    public void complete(BranchId branch) throws Exception {
-        update(TOUCH + ", state = 'CONFIRMED', arguments = ''" + ROW, branch);
+    /** Ends delivered rows. That of a plain transaction is deleted, and that of a distributed one loses its content. */
+    public void complete(List<BranchId> branches) throws Exception {
+        if (!branches.isEmpty()) {
+            steps.once(connection -> update(connection, CONFIRM, update(connection, DELETE_LOCAL, branches)));
+        }
     }
 
-    private void update(String sql, BranchId branch) throws Exception {
+    /** Ends rows as {@link #complete} does, and passes those that had not ended to a receiver, all in one transaction. */
+    public void handOver(Collection<Entry> entries, Receiver receiver) throws Exception {
+        if (entries.isEmpty()) {
+            return;
+        }
         steps.once(connection -> {
-            try (PreparedStatement update = rows.prepare(connection, sql)) {
-                BranchRows.setKey(update, 1, branch);
-                return update.executeUpdate();
+            for (Entry entry : inLockOrder(entries)) {
+                if (update(connection, CONFIRM, update(connection, DELETE_LOCAL, List.of(entry.branch())))
+                        .isEmpty()) {
+                    receiver.receive(connection, entry);
+                }
             }
+            return entries;
         });
+    }
+
+    /** Runs a statement for each row in one batch, and returns the rows that it is not known to have changed. */
+    private List<BranchId> update(Connection connection, String sql, List<BranchId> branches) throws SQLException {
+        if (branches.isEmpty()) {
+            return branches;
+        }
+        List<BranchId> sorted = branches.stream().sorted(LOCK_ORDER).toList();
+        try (PreparedStatement update = rows.prepare(connection, sql)) {
+            if (sorted.size() == 1) { // some drivers report no counts for a batch
+                BranchRows.setKey(update, 1, sorted.get(0));
+                return update.executeUpdate() > 0 ? List.of() : sorted;
+            }
+            for (BranchId branch : sorted) {
+                BranchRows.setKey(update, 1, branch);
+                update.addBatch();
+            }
+            int[] counts = update.executeBatch();
+            return IntStream.range(0, counts.length)
+                    .filter(i -> counts[i] <= 0)
+                    .mapToObj(sorted::get)
+                    .toList();
+        }
+    }
+
+    private static List<Entry> inLockOrder(Collection<Entry> entries) {
+        return entries.stream()
+                .sorted(Comparator.comparing(Entry::branch, LOCK_ORDER))
+                .toList();
     }
 
     private Optional<Entry> find(Connection connection, BranchId branch) throws SQLException {
@@ -199,14 +320,19 @@ public final class OutboxTable {
         List<Entry> entries = new ArrayList<>();
         try (ResultSet row = select.executeQuery()) {
             while (row.next()) {
-                entries.add(new Entry(
-                        new BranchId(TransactionId.parse(row.getString(1)), row.getString(2), participant),
-                        clock.get(row, 3),
-                        clock.get(row, 4),
-                        clock.get(row, 5),
-                        row.getString(6)));
+                entries.add(entry(row, clock));
             }
         }
         return entries;
+    }
+
+    private Entry entry(ResultSet row, BranchClock clock) throws SQLException {
+        return new Entry(
+                new BranchId(TransactionId.parse(row.getString(1)), row.getString(2), participant),
+                clock.get(row, 3),
+                clock.get(row, 4),
+                clock.get(row, 5),
+                row.getInt(6),
+                row.getString(7));
     }
 }

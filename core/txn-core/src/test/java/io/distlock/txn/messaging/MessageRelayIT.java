@@ -3,6 +3,7 @@ package io.distlock.txn.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
@@ -27,32 +28,42 @@ import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.OutboxTable;
 import java.security.SecureRandom;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Message branches and their delivery on a real database. The tests run the relay's tasks and polls, and age the rows. */
+/** Both stored formats and their delivery on a real database. The tests run the relay's steps on a virtual clock, and age the rows. */
 @Tag("database")
 class MessageRelayIT {
+
+    private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
 
     private static DatabaseServer server;
     private static HikariDataSource pool;
@@ -60,23 +71,27 @@ class MessageRelayIT {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService threads = Executors.newFixedThreadPool(2);
     private final JdbcLocalTransactions transactions = new JdbcLocalTransactions(pool);
-    private final OutboxTable table = new OutboxTable("messages", transactions, TestTimeout.LIMIT);
-    private final List<String> published = new CopyOnWriteArrayList<>();
-    private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
-    private final AtomicLong nanos = new AtomicLong();
-    private final Instance one = new Instance();
-    private final Instance other = new Instance();
-    private Runnable duringSend = () -> {};
+    private final RandomGenerator random = new SecureRandom();
+    private final List<String> published = new ArrayList<>();
+
+    /** Both contain values of messages. */
+    private final Set<String> rejected = new HashSet<>();
+
+    private final Map<String, CompletableFuture<Void>> unanswered = new HashMap<>();
+    private boolean answers = true;
 
     @BeforeAll
     static void start() throws Exception {
         server = DatabaseServer.start();
         pool = new HikariDataSource();
         pool.setDataSource(server.dataSource());
+        pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
         try (Connection connection = pool.getConnection()) {
-            SqlScript.of(SqlScript.read(
-                            OutboxTable.class, "/io/distlock/txn/branch-%s.sql".formatted(server.platform())))
-                    .run(connection);
+            for (String script : List.of("branch", "message")) {
+                SqlScript.of(SqlScript.read(
+                                OutboxTable.class, "/io/distlock/txn/%s-%s.sql".formatted(script, server.platform())))
+                        .run(connection);
+            }
         }
     }
 
@@ -90,178 +105,430 @@ class MessageRelayIT {
     void clear() {
         timer.shutdownNow();
         threads.shutdownNow();
-        execute("DELETE FROM distlock_txn_branch");
+        Stream.of("branch", "message", "relay").forEach(table -> execute("DELETE FROM distlock_txn_" + table));
     }
 
-    @Test
-    void commitIsAcknowledgedBeforeDeliveryWhichKeepsTheOrder() throws Exception {
-        Transaction transaction = one.begin("a", "b", "a", "c");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitIsAcknowledgedBeforeDeliveryWhichKeepsTheOrder(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        Transaction transaction = one.begin("a1", "a2", "a3");
 
         transaction.commit();
 
         assertThat(transaction.completion().toCompletableFuture()).isDone();
         assertThat(published).isEmpty();
-        assertThat(other.participant.status(branchOf(transaction))).isEqualTo(BranchStatus.COMMITTED);
-        assertThat(other.participant.inDoubt(10)).isEmpty();
-        one.runTasks();
-        assertThat(published).containsExactly("a:1", "b:2", "a:3", "c:4");
-        assertThat(table.backlog().size()).isZero();
+        assertThat(one.participant.status(branchOf(transaction))).isEqualTo(BranchStatus.COMMITTED);
+        assertThat(one.participant.inDoubt(10)).isEmpty();
+        one.work();
+        assertThat(published).containsExactly("a1", "a2", "a3");
+        assertThat(one.participant.pending(10)).isEmpty();
+        assertThat(one.participant.status(branchOf(transaction))).isEqualTo(BranchStatus.COMMITTED);
     }
 
-    @Test
-    void preparedMessagesFollowTheDecisionOnAnyInstance() throws Exception {
-        BranchId committed = branchOf(one.begin("a"));
-        BranchId rolledBack = branchOf(one.begin("b"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void preparedMessagesFollowTheDecisionOnAnyInstance(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        Instance other = new Instance(ordered);
+        BranchId committed = branchOf(one.begin("a1"));
+        BranchId rolledBack = branchOf(one.begin("b1"));
         assertThat(one.participant.prepare(committed)).isEqualTo(Vote.PREPARED);
         assertThat(one.participant.prepare(rolledBack)).isEqualTo(Vote.PREPARED);
         ageRows();
-        other.pollAndRun();
+        other.work();
         assertThat(published).isEmpty();
 
         other.participant.commit(committed);
         other.participant.commit(committed);
         other.participant.rollback(rolledBack);
-        other.runTasks();
+        other.work();
 
-        assertThat(published).containsExactly("a:1");
+        assertThat(published).containsExactly("a1");
+        assertThat(count("distlock_txn_message")).isZero();
         assertThatThrownBy(() -> one.participant.commit(rolledBack)).isInstanceOf(HeuristicException.class);
         assertThatThrownBy(() -> one.participant.rollback(committed)).isInstanceOf(HeuristicException.class);
     }
 
-    @Test
-    void rollbackThatOvertakesThePrepareWins() throws Exception {
-        BranchId branch = branchOf(one.begin("a"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackThatOvertakesThePrepareWins(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        BranchId branch = branchOf(one.begin("a1"));
 
-        other.participant.rollback(branch);
+        new Instance(ordered).participant.rollback(branch);
 
         assertThat(one.participant.prepare(branch)).isEqualTo(Vote.ROLLBACK);
+        assertThat(count("distlock_txn_message")).isZero();
     }
 
     @Test
-    void anotherInstanceTakesOverOnlyAnIdleRow() {
-        one.begin("a").commit();
+    void undecidedMessageHoldsBackOnlyItsKey() throws Exception {
+        Instance one = new Instance(true);
+        BranchId undecided = branchOf(one.begin("a1"));
+        assertThat(one.participant.prepare(undecided)).isEqualTo(Vote.PREPARED);
+        one.commit("a2", "b1");
+        one.work();
+        assertThat(published).containsExactly("b1");
 
-        other.pollAndRun();
+        one.participant.commit(undecided);
+        one.work();
+
+        assertThat(published).containsExactly("b1", "a1", "a2");
+    }
+
+    @Test
+    void messagesThatWereWrittenBeforeTheVoteCanStillBeWithdrawnOrRolledBack() {
+        Instance one = new Instance(true);
+        Transaction committed = one.begin("a1");
+        MessageBranch branch = one.participant.branchOf(committed);
+        String withdrawn = branch.add(id -> message(id, "a2"));
+        branch.write();
+        branch.withdraw(withdrawn);
+        branch.add(id -> message(id, "a3"));
+        Transaction rolledBack = one.begin("a4");
+        one.participant.branchOf(rolledBack).write();
+
+        committed.commit();
+        rolledBack.rollback();
+        one.work();
+
+        assertThat(published).containsExactly("a1", "a3");
+        assertThat(count("distlock_txn_message")).isZero();
+    }
+
+    @Test
+    void anotherInstanceTakesOverOnlyAnIdleRow() throws Exception {
+        Instance other = new Instance(false);
+        new Instance(false).commit("a1");
+
+        other.work();
         assertThat(published).isEmpty();
 
         ageRows();
-        other.pollAndRun();
-        one.runTasks();
-        assertThat(published).containsExactly("a:1");
+        other.workAfterPoll();
+        assertThat(published).containsExactly("a1");
     }
 
     @Test
-    void slowDeliveryIsRenewedAndNotRepeated() {
-        one.begin("a").commit();
-        duringSend = () -> {
-            duringSend = () -> {};
-            ageRows();
-            nanos.addAndGet(TestTimeout.NEVER.toNanos());
-            one.relay.poll();
-            other.pollAndRun();
-        };
-
-        one.runTasks();
-
-        assertThat(published).containsExactly("a:1");
-    }
-
-    @Test
-    void retryResumesAtTheFailedMessageAndEveryInstanceSeesTheError() throws Exception {
-        unavailable.add("b");
-        one.begin("a", "b", "c").commit();
-        one.runTasks();
+    void slowDeliveryIsRenewedAndNotRepeated() throws Exception {
+        Instance one = new Instance(false);
+        answers = false;
+        one.commit("a1");
+        one.work();
         ageRows();
-        other.pollAndRun();
 
-        assertThat(published).containsExactly("a:1");
+        one.workAfterPoll();
+        one.workAfterPoll();
+        new Instance(false).work();
+
+        assertThat(published).containsExactly("a1");
+    }
+
+    @Test
+    void retryResumesAtTheFailedMessageOfACall() throws Exception {
+        Instance one = new Instance(false);
+        Instance other = new Instance(false);
+        rejected.add("b1");
+        one.commit("a1", "b1", "c1");
+        one.work();
+        ageRows();
+        other.work();
+
+        assertThat(published).containsExactly("a1");
         assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
             assertThat(pending.attempts()).isEqualTo(2);
-            assertThat(pending.lastError().orElseThrow()).contains("for 'b'", "unavailable");
+            assertThat(pending.lastError().orElseThrow()).contains("for 'orders'", "rejected");
         });
 
-        unavailable.clear();
+        rejected.clear();
         ageRows();
-        other.pollAndRun();
-        assertThat(published).containsExactly("a:1", "b:2", "c:3");
+        other.workAfterPoll();
+        assertThat(published).containsExactly("a1", "b1", "c1");
+    }
+
+    @Test
+    void failingMessageDelaysOnlyItsKeyHoweverManyWaitBehindIt() throws Exception {
+        Instance one = new Instance(true);
+        rejected.add("a0");
+        List<String> blocked = values("a", 1200);
+        one.commit(blocked.toArray(String[]::new));
+        one.commit("b1", "c1", "d1", "e1");
+        one.work();
+
+        assertThat(published).containsExactlyInAnyOrder("b1", "c1", "d1", "e1");
+        assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
+            assertThat(pending.attempts()).isOne();
+            assertThat(pending.lastError().orElseThrow()).contains("for 'orders'", "rejected");
+        });
+
+        published.clear();
+        rejected.clear();
+        ageRows();
+        one.work();
+        assertThat(published).isEqualTo(blocked);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void messagesOfManyKeysAndOfOneKeyAreInFlightTogether(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        answers = false;
+        for (char key = 'a'; key <= 'z'; key++) {
+            one.commit(key + "1");
+            one.commit(key + "2");
+        }
+
+        one.work();
+
+        assertThat(unanswered).hasSize(52);
+    }
+
+    @Test
+    void oneThreadKeepsItsOrderWithoutTheProperty() throws Exception {
+        Instance one = new Instance(false);
+        List<String> values = values("a", 1100);
+        List<LocalMessages> sent = new ArrayList<>();
+        transactions.inTransaction(connection -> { // one commit, because 1,100 would take long
+            for (String value : values) {
+                sent.add(one.write(connection, value));
+            }
+            return sent;
+        });
+
+        sent.forEach(LocalMessages::committed);
+        one.work();
+
+        assertThat(published).isEqualTo(values);
+    }
+
+    @Test
+    void rowThatCommitsAfterALaterOneIsDelivered() throws Exception {
+        Instance one = new Instance(true);
+        try (Connection slow = pool.getConnection()) {
+            slow.setAutoCommit(false);
+            var unused = one.write(slow, "a1");
+            one.commit("b1");
+            one.work();
+            slow.commit();
+        }
+
+        one.commit("a2");
+        one.work();
+
+        assertThat(published).containsExactly("b1", "a1", "a2");
+    }
+
+    @Test
+    void backlogIsLoadedOnlyAsFarAsTheBrokerAcknowledgesIt() throws Exception {
+        Instance one = new Instance(true);
+        answers = false;
+        transactions.inTransaction(connection -> {
+            LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
+            for (String value : values("v", 12_000)) {
+                local.add(connection, id -> new StoredMessage(id, "test", "t", "orders", Map.of("key", value, "value", value)));
+            }
+            local.write(connection);
+            return local;
+        });
+
+        one.work();
+        assertThat(unanswered.size()).isBetween(1000, 6000);
+
+        answers = true;
+        unanswered.values().forEach(result -> result.complete(null));
+        one.work();
+        assertThat(published).hasSize(12_000);
+        assertThat(count("distlock_txn_message")).isZero();
+    }
+
+    @Test
+    void instancesShareTheKeysAndTakeOverWhenALeaseEnds() throws Exception {
+        Instance one = new Instance(true);
+        Instance other = new Instance(true);
+        List.of(one, other, one, other).forEach(Instance::work);
+        String[] values = IntStream.rangeClosed('a', 'z').mapToObj(key -> (char) key + "1").toArray(String[]::new);
+        other.commit(values);
+
+        other.work();
+        assertThat(published.size()).isBetween(1, 25);
+
+        MessageStore.StoredRoster roster = other.tables.messages().roster();
+        String expired = roster.text().replaceFirst("[0-9]+\n", (roster.nowMillis() - 1) + "\n");
+        assertThat(other.tables.messages().replaceRoster(roster.revision(), expired)).isTrue();
+        other.work();
+        assertThat(published).containsExactlyInAnyOrder(values);
+    }
+
+    @Test
+    void formerOwnerCannotDeleteRows() throws Exception {
+        Instance one = new Instance(true);
+        one.commit("a1");
+
+        one.tables.messages().delete(List.of(one.tables.messages().lastId().orElseThrow()), "0123456789abcdef");
+
+        assertThat(count("distlock_txn_message")).isOne();
+    }
+
+    @Test
+    void releasedRowsGoFirstWhenOrderIsSwitchedOn() throws Exception {
+        Instance old = new Instance(false);
+        old.commit("a1", "b1");
+        old.begin("a2").commit();
+        old.commit("a3");
+        Instance upgraded = new Instance(true, Duration.ofSeconds(1));
+        upgraded.commit("a4", "b2");
+        rejected.add("b1");
+
+        await().atMost(TestTimeout.LIMIT).pollInSameThread().until(() -> {
+            upgraded.work();
+            return published.contains("a4");
+        });
+
+        assertThat(published).containsExactly("a1", "a2", "a3", "a4");
+        assertThat(count("distlock_txn_branch WHERE state = 'SENDING'")).isZero();
+    }
+
+    @Test
+    void orderedRowsAreDeliveredWhenOrderIsSwitchedOff() throws Exception {
+        Instance ordered = new Instance(true);
+        ordered.commit("a1");
+        BranchId prepared = branchOf(ordered.begin("a2"));
+        assertThat(ordered.participant.prepare(prepared)).isEqualTo(Vote.PREPARED);
+        Instance plain = new Instance(false);
+
+        plain.participant.commit(prepared);
+        plain.relay.monitor();
+        plain.work();
+
+        assertThat(published).containsExactly("a1", "a2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deliveredMessagesOfAPlainTransactionLeaveNoRow(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        one.commit("a1");
+
+        one.work();
+
+        assertThat(count("distlock_txn_branch") + count("distlock_txn_message")).isZero();
     }
 
     @Test
     void cleanupKeepsUndeliveredMessages() throws Exception {
-        one.begin("a").commit();
+        new Instance(false).begin("a1").commit();
         ageRows();
 
         assertThat(new BranchTable(transactions).purge(Duration.ofDays(1), 10)).isZero();
 
-        other.pollAndRun();
+        new Instance(false).work();
         ageRows();
         assertThat(new BranchTable(transactions).purge(Duration.ofDays(1), 10)).isOne();
     }
 
-    @Test
-    void settledMessagesAreNotDelivered() throws Exception {
-        Transaction transaction = one.begin("a");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void settledMessagesAreNotDelivered(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        Transaction transaction = one.begin("a1");
         transaction.commit();
+        BranchId branch = branchOf(transaction);
+        assertThat(one.participant.arguments(branch)).containsEntry("messages[0].destination", "orders");
+        assertThat(one.participant.pendingOf(transaction.id())).hasSize(1);
 
-        assertThat(other.participant.settle(branchOf(transaction), Decision.ABORT, "no"))
-                .isFalse();
-        assertThat(other.participant.settle(branchOf(transaction), Decision.COMMIT, "obsolete"))
-                .isTrue();
+        assertThat(one.participant.settle(branch, Decision.ABORT, "no")).isFalse();
+        assertThat(one.participant.settle(branch, Decision.COMMIT, "obsolete")).isTrue();
 
-        one.runTasks();
+        one.work();
         assertThat(published).isEmpty();
     }
 
-    @Test
-    void largestBranchIsStoredWithAnyError() {
-        Transaction transaction = one.begin();
-        MessageBranch branch = one.participant.branchOf(transaction);
-        String body = "x".repeat(MessageLines.LENGTH_MAX - 200);
-        branch.add(id -> new StoredMessage(id, "test", "t", "a", Map.of("body", body)));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largestMessageIsStoredWithAnyError(boolean ordered) {
+        Instance one = new Instance(ordered);
+        String largest = "a".repeat(MessageLines.LENGTH_MAX - 200);
+        Transaction transaction = one.begin(largest);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> branch.add(id -> message(id, "b".repeat(200))))
+                .isThrownBy(() -> one.participant.branchOf(transaction).add(id -> message(id, largest + "a".repeat(200))))
                 .withMessageContaining("too large");
-        unavailable.add("a");
+        rejected.add(largest);
 
         transaction.commit();
-        one.runTasks();
-        unavailable.clear();
+        one.work();
+        rejected.clear();
         ageRows();
-        one.pollAndRun();
+        (ordered ? one : new Instance(false)).work();
 
-        assertThat(published).containsExactly("a:1");
+        assertThat(published).containsExactly(largest);
     }
 
     @Test
-    void localMessagesFollowTheirTransactionAndItsSavepoints() throws Exception {
-        LocalMessages local = new LocalMessages(table, one.relay, new SplittableRandom(1));
+    void releasedRowsFollowTheSavepointsOfTheirTransaction() throws Exception {
+        Instance one = new Instance(false);
+        LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
+        String large = "c".repeat(5000);
         transactions.inTransaction(connection -> {
             Savepoint empty = connection.setSavepoint();
-            local.add(connection, id -> message(id, "a"));
+            local.add(connection, id -> message(id, "a1"));
             connection.rollback(empty);
-            local.add(connection, id -> message(id, "b"));
+            local.add(connection, id -> message(id, "b1"));
             Savepoint later = connection.setSavepoint();
-            local.add(connection, id -> message(id, "c"));
+            local.add(connection, id -> message(id, "c1"));
+            local.add(connection, id -> message(id, large));
             connection.rollback(later);
-            return local.add(connection, id -> message(id, "d"));
+            local.add(connection, id -> message(id, "d1"));
+            local.write(connection);
+            return local;
         });
+        assertThat(count("distlock_txn_branch")).isOne();
 
         local.committed();
-        one.runTasks();
+        one.work();
 
-        assertThat(published).containsExactly("b:2", "d:4");
+        assertThat(published).containsExactly("b1", "d1");
+    }
+
+    /** An update writes its whole row again, to the log and to every replica. */
+    @Test
+    void plainTransactionRewritesOnlySmallRowsAndMayExceedOneRow() throws Exception {
+        Instance one = new Instance(false);
+        LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
+        List<String> values = values("a".repeat(900), 1100);
+        transactions.inTransaction(connection -> {
+            for (String value : values) {
+                local.add(connection, id -> message(id, value));
+            }
+            assertThat(number(connection, "SELECT max(CHAR_LENGTH(arguments)) FROM distlock_txn_branch"))
+                    .isLessThan(5000);
+            local.write(connection);
+            return local;
+        });
+        assertThat(count("distlock_txn_branch")).isEqualTo(2);
+
+        local.committed();
+        one.work();
+
+        assertThat(published).isEqualTo(values);
     }
 
     private static BranchId branchOf(Transaction transaction) {
         return new BranchId(transaction.id(), "1", "messages");
     }
 
-    private static StoredMessage message(String id, String destination) {
-        return new StoredMessage(id, "test", "template", destination, Map.of());
+    private static List<String> values(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    /** The first letter of the value is the key. */
+    private static StoredMessage message(String id, String value) {
+        return new StoredMessage(id, "test", "t", "orders", Map.of("key", value.substring(0, 1), "value", value));
     }
 
     private static void ageRows() {
         execute("UPDATE distlock_txn_branch SET updated_at = '2001-01-01'");
+        execute("UPDATE distlock_txn_message SET retry_at = '2001-01-01'");
     }
 
     private static void execute(String sql) {
@@ -273,45 +540,118 @@ class MessageRelayIT {
         }
     }
 
-    private void publish(StoredMessage message) {
-        duringSend.run();
-        if (unavailable.contains(message.destination())) {
-            throw new IllegalStateException("unavailable");
+    private static long count(String rows) {
+        try (Connection connection = pool.getConnection()) {
+            return number(connection, "SELECT count(*) FROM " + rows);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
         }
-        published.add(
-                message.destination() + message.id().substring(message.id().lastIndexOf(':')));
+    }
+
+    private static long number(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            return row.next() ? row.getLong(1) : 0;
+        }
+    }
+
+    /** Lets a message follow another one unless that was rejected, as Kafka does. */
+    private final class Broker implements MessageSender {
+
+        @Override
+        public void send(StoredMessage message) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<Publication> start(StoredMessage message) {
+            String value = message.fields().get("value");
+            if (rejected.contains(value)) {
+                return Optional.of(() -> CompletableFuture.failedFuture(new IllegalStateException("rejected")));
+            }
+            published.add(value);
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            if (answers) {
+                result.complete(null);
+            } else {
+                unanswered.put(value, result);
+            }
+            return Optional.of(new Publication() {
+                @Override
+                public CompletionStage<Void> result() {
+                    return result;
+                }
+
+                @Override
+                public Optional<Publication> follow(StoredMessage next) {
+                    return start(next);
+                }
+            });
+        }
     }
 
     private final class Instance {
 
-        private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-        private final MessageRelay relay =
-                new MessageRelay(table, MessageRelayIT.this::publish, TestTimeout.NEVER, tasks::add, nanos::get);
-        private final MessageParticipant participant = new MessageParticipant(table, relay);
-        private final TransactionEngine engine = new TransactionEngine(EngineSetup.of(
-                new MemoryDecisionLog(new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),
-                new ParticipantCalls(List.of(participant), threads, timer, TestTimeout.LIMIT),
-                new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SecureRandom()),
-                EngineOptions.of("test").withCompletionPatience(TestTimeout.LIMIT)));
+        private final MessageTables tables;
+        private final MessageRelay relay;
+        private final MessageRelay.Run run;
+        private final MessageParticipant participant;
+        private final TransactionEngine engine;
+        private long nanos;
 
-        Transaction begin(String... destinations) {
+        Instance(boolean ordered) {
+            this(ordered, RETRY_INTERVAL);
+        }
+
+        Instance(boolean ordered, Duration retryInterval) {
+            tables = new MessageTables(
+                    new OutboxTable("messages", transactions, TestTimeout.LIMIT),
+                    new MessageTable("messages", transactions, TestTimeout.LIMIT),
+                    ordered);
+            relay = new MessageRelay(tables, new Broker(), retryInterval, () -> nanos, random);
+            run = relay.start(Runnable::run);
+            participant = new MessageParticipant(tables, relay);
+            engine = new TransactionEngine(EngineSetup.of(
+                    new MemoryDecisionLog(
+                            new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),
+                    new ParticipantCalls(List.of(participant), threads, timer, TestTimeout.LIMIT),
+                    new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SecureRandom()),
+                    EngineOptions.of("test").withCompletionPatience(TestTimeout.LIMIT)));
+        }
+
+        Transaction begin(String... values) {
             Transaction transaction =
                     engine.begin(TransactionOptions.of("order").withTimeout(TestTimeout.NEVER));
-            for (String destination : destinations) {
-                participant.branchOf(transaction).add(id -> message(id, destination));
+            for (String value : values) {
+                participant.branchOf(transaction).add(id -> message(id, value));
             }
             return transaction;
         }
 
-        void runTasks() {
-            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                task.run();
+        void commit(String... values) throws Exception {
+            transactions.inTransaction(connection -> write(connection, values)).committed();
+        }
+
+        LocalMessages write(Connection connection, String... values) throws SQLException {
+            LocalMessages local = participant.local(UnaryOperator.identity(), random);
+            for (String value : values) {
+                local.add(connection, id -> message(id, value));
+            }
+            local.write(connection);
+            return local;
+        }
+
+        /** Runs the relay for three virtual seconds. */
+        void work() {
+            for (int step = 0; step < 120; step++) {
+                var unused = run.step();
+                nanos += Duration.ofMillis(25).toNanos();
             }
         }
 
-        void pollAndRun() {
-            relay.poll();
-            runTasks();
+        void workAfterPoll() {
+            nanos += RETRY_INTERVAL.dividedBy(4).toNanos();
+            work();
         }
     }
 }

@@ -2,12 +2,14 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
@@ -62,15 +64,32 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
     @Override
     public void send(StoredMessage message) throws Exception {
-        KafkaTemplate<?, ?> template = (KafkaTemplate<?, ?>) templates.get(message.template());
-        senders.computeIfAbsent(factoryOf(template, message.destination()), KafkaSender::new)
-                .send(KafkaFields.toRecord(message.destination(), message.fields()));
+        try {
+            Waits.get(senderOf(message).start(message).result());
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    @Override
+    public Optional<Publication> start(StoredMessage message) {
+        return Optional.of(senderOf(message).start(message));
+    }
+
+    @Override
+    public void abort() {
+        senders.values().forEach(KafkaSender::close);
     }
 
     @Override
     public void close() {
         senders.values().forEach(KafkaSender::close);
         serializers.values().forEach(KafkaSerializers::close);
+    }
+
+    private KafkaSender senderOf(StoredMessage message) {
+        KafkaTemplate<?, ?> template = (KafkaTemplate<?, ?>) templates.get(message.template());
+        return senders.computeIfAbsent(factoryOf(template, message.destination()), KafkaSender::new);
     }
 
     private static ProducerRecord<Object, Object> record(

@@ -4,6 +4,7 @@ import io.distlock.txn.messaging.StoredMessage;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -14,16 +15,21 @@ final class KafkaFields {
     private KafkaFields() {}
 
     static Map<String, String> of(ProducerRecord<byte[], byte[]> record) {
+        Header[] headers = record.headers().toArray();
+        StoredMessage.requireStorable(
+                record.topic(),
+                length(record.key())
+                        + length(record.value())
+                        + Stream.of(headers).mapToLong(header -> length(header.value())).sum());
         Map<String, String> fields = new HashMap<>();
         put(fields, StoredMessage.KEY, record.key());
         put(fields, "value", record.value());
         if (record.partition() != null) {
-            fields.put("partition", record.partition().toString());
+            fields.put(StoredMessage.PARTITION, record.partition().toString());
         }
         if (record.timestamp() != null) {
             fields.put("timestamp", record.timestamp().toString());
         }
-        Header[] headers = record.headers().toArray();
         for (int i = 0; i < headers.length; i++) {
             fields.put("header" + i, headers[i].key());
             put(fields, "header" + i + ".value", headers[i].value());
@@ -32,7 +38,7 @@ final class KafkaFields {
     }
 
     static ProducerRecord<byte[], byte[]> toRecord(String topic, Map<String, String> fields) {
-        String partition = fields.get("partition");
+        String partition = fields.get(StoredMessage.PARTITION);
         String timestamp = fields.get("timestamp");
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
                 topic,
@@ -44,6 +50,10 @@ final class KafkaFields {
             record.headers().add(fields.get("header" + i), bytes(fields, "header" + i + ".value"));
         }
         return record;
+    }
+
+    private static long length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 
     private static void put(Map<String, String> fields, String name, byte @Nullable [] bytes) {

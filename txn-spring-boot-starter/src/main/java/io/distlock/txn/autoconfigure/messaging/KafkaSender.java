@@ -1,65 +1,73 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.txn.messaging.MessageSender.Publication;
+import io.distlock.txn.messaging.StoredMessage;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.ProducerFactory;
 
-/** A producer of bytes that follows the settings of one of the application's factories, including later changes. Thread-safe. */
+/**
+ * A producer of bytes that follows the settings of one of the application's factories, including later changes. It never blocks.
+ *
+ * <p>Records of one key are sent without waiting for each other. The producer has one request in flight per broker, and is closed if a
+ * record fails while another follows it, so a later record cannot be accepted in its place. Thread-safe.
+ */
 final class KafkaSender implements AutoCloseable {
 
     static final String CLIENT_ID = "distlock-messages";
 
+    /** How long a record waits for its partition or for buffer space, unless {@code max.block.ms} is shorter. */
+    private static final long WAIT_MAX_MILLIS = 5000;
+
+    private static final long PAUSE_MIN_MILLIS = 5;
+    private static final long PAUSE_MAX_MILLIS = 500;
+
     private final ProducerFactory<?, ?> original;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable DefaultKafkaProducerFactory<byte[], byte[]> copy; // guarded by the lock
-    private Map<String, Object> copiedFrom = Map.of(); // guarded by the lock
+    private volatile @Nullable Session session;
 
     KafkaSender(ProducerFactory<?, ?> original) {
         this.original = original;
     }
 
-    /** Blocks for at most the producer's {@code max.block.ms} and {@code delivery.timeout.ms}. */
-    void send(ProducerRecord<byte[], byte[]> record) throws Exception {
-        // Closing the factory's shared producer only replaces it after a fatal error.
-        try (Producer<byte[], byte[]> producer = factory().createProducer()) {
-            producer.send(record, (metadata, failure) -> {}).get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        }
+    Publication start(StoredMessage message) {
+        return new Attempt(session(), message).start();
     }
 
+    /** Fails the records in flight; the table keeps them. The next record gets a new producer. */
     @Override
     public void close() {
-        lock.lock();
-        try {
-            if (copy != null) {
-                copy.destroy();
-                copy = null;
-            }
-        } finally {
-            lock.unlock();
+        Session current = session;
+        if (current != null) {
+            current.close();
         }
     }
 
-    private DefaultKafkaProducerFactory<byte[], byte[]> factory() {
+    private Session session() {
         Map<String, Object> config = original.getConfigurationProperties();
         lock.lock();
         try {
-            DefaultKafkaProducerFactory<byte[], byte[]> current = copy;
-            if (current == null || !config.equals(copiedFrom)) {
+            Session current = session;
+            if (current == null || current.isClosed.get() || !config.equals(current.source)) {
                 close();
-                current = new DefaultKafkaProducerFactory<>(forDelivery(config));
-                current.setPhysicalCloseTimeout(1); // the table keeps what is unacknowledged
-                copy = current;
-                copiedFrom = config;
+                current = new Session(config);
+                session = current;
             }
             return current;
         } finally {
@@ -74,8 +82,132 @@ final class KafkaSender implements AutoCloseable {
         config.remove(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG); // applied before the message was stored
         config.remove(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
         config.put(ProducerConfig.ACKS_CONFIG, "all"); // the stored copy is erased after the acknowledgement
-        config.put(ProducerConfig.LINGER_MS_CONFIG, 0); // each lane waits for its record
+        config.put(ProducerConfig.LINGER_MS_CONFIG, 0); // batches form while a request is in flight
+        config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         config.computeIfPresent(ProducerConfig.CLIENT_ID_CONFIG, (name, id) -> id + "-" + CLIENT_ID);
         return config;
+    }
+
+    /** One producer. */
+    private static final class Session {
+
+        private final Map<String, Object> source;
+        private final Producer<byte[], byte[]> producer;
+        private final long waitMillis;
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+
+        Session(Map<String, Object> source) {
+            this.source = new HashMap<>(source);
+            Object maxBlock = source.getOrDefault(ProducerConfig.MAX_BLOCK_MS_CONFIG, WAIT_MAX_MILLIS);
+            this.waitMillis = Math.min(Long.parseLong(maxBlock.toString().trim()), WAIT_MAX_MILLIS);
+            this.producer = new KafkaProducer<>(forDelivery(source));
+        }
+
+        void close() {
+            if (!isClosed.getAndSet(true)) {
+                producer.close(Duration.ZERO);
+            }
+        }
+    }
+
+    /** One record. */
+    private static final class Attempt implements Publication {
+
+        private final Session session;
+        private final StoredMessage message;
+        private final ProducerRecord<byte[], byte[]> record;
+        private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+        /** Guarded by this. Whether the producer has taken the record, and has not failed it. */
+        private boolean isQueued;
+
+        private boolean hasFailed;
+        private boolean isFollowed;
+
+        Attempt(Session session, StoredMessage message) {
+            this.session = session;
+            this.message = message;
+            this.record = KafkaFields.toRecord(message.destination(), message.fields());
+        }
+
+        Attempt start() {
+            send(0);
+            return this;
+        }
+
+        @Override
+        public CompletionStage<Void> result() {
+            return result;
+        }
+
+        @Override
+        public Optional<Publication> follow(StoredMessage next) {
+            if (!next.template().equals(message.template())
+                    || !Objects.equals(
+                            next.fields().get(StoredMessage.PARTITION),
+                            message.fields().get(StoredMessage.PARTITION))) {
+                return Optional.empty();
+            }
+            synchronized (this) {
+                if (!isQueued || hasFailed) {
+                    return Optional.empty();
+                }
+                isFollowed = true;
+            }
+            return Optional.of(new Attempt(session, next).start());
+        }
+
+        private void send(long waitedMillis) {
+            Thread caller = Thread.currentThread();
+            AtomicBoolean isRefused = new AtomicBoolean();
+            try {
+                var unused = session.producer.send(record, (metadata, failure) -> {
+                    if (failure == null) {
+                        result.complete(null);
+                    } else if (!Thread.currentThread().equals(caller)) {
+                        failed(failure);
+                    } else { // the producer has not taken the record
+                        isRefused.set(true);
+                        refused(failure, waitedMillis);
+                    }
+                });
+            } catch (RuntimeException e) { // the producer is closed, or has had a fatal error
+                failed(e);
+                session.close();
+                return;
+            }
+            if (!isRefused.get()) {
+                synchronized (this) {
+                    isQueued = true;
+                }
+            }
+        }
+
+        private void refused(Exception failure, long waitedMillis) {
+            if (!(failure instanceof TimeoutException)) {
+                failed(failure);
+            } else if (waitedMillis >= session.waitMillis) {
+                failed(new TimeoutException(String.valueOf(failure.getMessage())
+                        .replaceFirst("\\b0 ms", waitedMillis + " ms")));
+            } else {
+                long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
+                CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> send(waitedMillis + pause));
+            }
+        }
+
+        private void failed(Exception failure) {
+            boolean isAborted = session.isClosed.get();
+            boolean mustClose;
+            synchronized (this) {
+                hasFailed = true;
+                mustClose = isFollowed;
+            }
+            if (mustClose) {
+                session.close();
+            }
+            result.completeExceptionally(isAborted ? new CancellationException("The producer was closed") : failure);
+        }
     }
 }

@@ -8,9 +8,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -20,12 +23,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Writes messages in the plain database transaction of the thread. Thread-safe. */
 final class LocalOutbox {
 
-    private final MessageDatabase database;
-    private final Supplier<LocalMessages> factory;
+    private static final Log logger = LogFactory.getLog(LocalOutbox.class);
 
-    LocalOutbox(MessageDatabase database, Supplier<LocalMessages> factory) {
+    private final MessageDatabase database;
+    private final Outbox outbox;
+    private final CommitHooks hooks;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    LocalOutbox(MessageDatabase database, Outbox outbox, CommitHooks hooks) {
         this.database = database;
-        this.factory = factory;
+        this.outbox = outbox;
+        this.hooks = hooks;
     }
 
     static IllegalStateException tooLate() {
@@ -48,44 +56,33 @@ final class LocalOutbox {
                     .filter(Completion.class::isInstance)
                     .map(Completion.class::cast)
                     .findFirst();
-            if (known.isEmpty()) {
-                return begin().add(serializer);
-            }
-            // The transaction can have selected another schema since its last message.
-            DatabaseLocation location =
-                    MessageDatabase.locationOf(known.get().holder.getConnection());
-            if (!database.isAt(location)) {
-                throw storedElsewhere(List.of(location));
-            }
-            return known.get().add(serializer);
+            return (known.isPresent() ? known.get() : begin()).add(serializer);
         } catch (SQLException e) {
-            throw new DataAccessResourceFailureException("The message cannot be stored: " + e.getMessage(), e);
+            throw notStored(e);
         }
     }
 
+    private static DataAccessResourceFailureException notStored(SQLException e) {
+        return new DataAccessResourceFailureException("The message cannot be stored: " + e.getMessage(), e);
+    }
+
+    /** Compares locations instead of beans, because the transaction may reach the database through a router or proxy. */
     private Completion begin() throws SQLException {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("A read-only transaction cannot store a message");
         }
-        ConnectionHolder holder = transactionInDatabase();
-        Completion completion = new Completion(factory.get(), holder);
-        TransactionSynchronizationManager.registerSynchronization(completion);
-        return completion;
-    }
-
-    /** Compares locations instead of beans, because the transaction may reach the database through a router or proxy. */
-    private ConnectionHolder transactionInDatabase() throws SQLException {
+        outbox.prepare();
         List<DatabaseLocation> elsewhere = new ArrayList<>();
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof ConnectionHolder holder
                     && holder.getConnectionHandle() != null
                     && !holder.getConnection().getAutoCommit()) {
-                DatabaseLocation location = MessageDatabase.locationOf(holder.getConnection());
-                if (database.isAt(location)) {
-                    return holder;
+                Optional<UnaryOperator<String>> names = database.namesOn(holder.getConnection());
+                if (names.isPresent()) {
+                    return begin(holder, outbox.localMessages(names.get()));
                 }
-                elsewhere.add(location);
+                elsewhere.add(MessageDatabase.locationOf(holder.getConnection()));
             }
         }
         if (elsewhere.isEmpty()) {
@@ -97,6 +94,17 @@ final class LocalOutbox {
         throw storedElsewhere(elsewhere);
     }
 
+    private Completion begin(ConnectionHolder holder, LocalMessages messages) {
+        Completion completion = new Completion(messages, holder);
+        completion.awaitsWrite = hooks.beforeCommit(holder, completion::write);
+        if (outbox.isOrdered() && !hooks.observes(holder) && !hasWarned.getAndSet(true)) {
+            logger.warn("A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it"
+                    + " is sent, and not at the commit. Send it after the locks are acquired, or declare the manager as a bean");
+        }
+        TransactionSynchronizationManager.registerSynchronization(completion);
+        return completion;
+    }
+
     private IllegalStateException storedElsewhere(List<DatabaseLocation> locations) throws SQLException {
         return new IllegalStateException(
                 ("The local transaction works in %s, but messages are stored in %s, so they cannot commit together. Set"
@@ -106,12 +114,15 @@ final class LocalOutbox {
                                 database.location()));
     }
 
-    /** Starts the delivery after the commit. Confined to the thread of its transaction. */
+    /** Completes the rows before the commit, and starts the delivery after it. Confined to the thread of its transaction. */
     private static final class Completion implements TransactionSynchronization {
 
         private final LocalMessages messages;
         private final ConnectionHolder holder;
         private boolean hasUncommitted;
+
+        /** Otherwise each message is written at once, because a JPA callback can send one during the commit. */
+        private boolean awaitsWrite;
 
         Completion(LocalMessages messages, ConnectionHolder holder) {
             this.messages = messages;
@@ -120,8 +131,22 @@ final class LocalOutbox {
 
         String add(Function<String, StoredMessage> serializer) throws SQLException {
             String id = messages.add(holder.getConnection(), serializer);
+            if (awaitsWrite) {
+                MessageWithdrawal.register(messages, messages::withdraw, id);
+            } else {
+                write();
+            }
             hasUncommitted = true;
             return id;
+        }
+
+        void write() {
+            awaitsWrite = false;
+            try {
+                messages.write(holder.getConnection());
+            } catch (SQLException e) {
+                throw notStored(e);
+            }
         }
 
         @Override

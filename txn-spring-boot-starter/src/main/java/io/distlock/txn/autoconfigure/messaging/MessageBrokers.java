@@ -6,6 +6,7 @@ import io.distlock.txn.messaging.OutgoingMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The brokers whose libraries are on the class path. Thread-safe. */
 final class MessageBrokers implements MessageSender {
@@ -36,12 +37,25 @@ final class MessageBrokers implements MessageSender {
 
     @Override
     public void send(StoredMessage message) throws Exception {
-        brokers.stream()
+        brokerOf(message).send(message);
+    }
+
+    @Override
+    public Optional<Publication> start(StoredMessage message) {
+        return brokerOf(message).start(message);
+    }
+
+    @Override
+    public void abort() {
+        brokers.forEach(MessageSender::abort);
+    }
+
+    private MessageBroker<?> brokerOf(StoredMessage message) {
+        return brokers.stream()
                 .filter(broker -> broker.name().equals(message.broker()))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "The library for '%s' is not on the class path. %s".formatted(message.broker(), REMEDY)))
-                .send(message);
+                        "The library for '%s' is not on the class path. %s".formatted(message.broker(), REMEDY)));
     }
 
     private static <M extends OutgoingMessage> StoredMessage serialize(

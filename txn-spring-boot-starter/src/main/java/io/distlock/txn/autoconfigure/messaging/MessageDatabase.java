@@ -10,12 +10,15 @@ import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.autoconfigure.tcc.BranchTables;
+import io.distlock.txn.messaging.MessageTable;
+import io.distlock.txn.messaging.MessageTables;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.OutboxTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -69,17 +72,23 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    OutboxTable table(String participant) {
-        return new OutboxTable(
-                participant,
-                reserved.isPresent() ? new ReadCommittedTransactions(own()) : new JdbcLocalTransactions(own()),
-                timeout);
+    MessageTables tables(String participant, boolean isOrdered) {
+        return new MessageTables(
+                new OutboxTable(
+                        participant,
+                        reserved.isPresent() ? new ReadCommittedTransactions(own()) : new JdbcLocalTransactions(own()),
+                        timeout),
+                new MessageTable(participant, new SingleStatements(own()), timeout),
+                isOrdered);
     }
 
-    /** Runs pending migrations, then creates or checks the table. */
-    void prepare(BranchTables tables) {
+    /** Runs pending migrations, then creates or checks the tables. */
+    void prepare(BranchTables tables, MessageTables stored) {
         DatabaseInitializers.run(beans);
         tables.add(own());
+        if (stored.isOrdered()) {
+            MessageSchema.prepare(own(), stored.messages(), tables.initialization());
+        }
         if (reserved.isEmpty()) {
             beans.getBeanProvider(LocalTransactionProxies.class)
                     .ifAvailable(proxies -> proxies.leaveRoomForParticipants(application));
@@ -90,9 +99,20 @@ final class MessageDatabase implements AutoCloseable {
         return name;
     }
 
-    /** Whether a row that is written at this {@linkplain #locationOf location} would be found by a relay. */
-    boolean isAt(DatabaseLocation other) throws SQLException {
-        return other.equals(location) || other.equals(location());
+    /**
+     * Returns the names by which a connection reaches the relay's tables, whichever schema it selects; empty if it belongs to another
+     * database. Usually runs no query.
+     */
+    Optional<UnaryOperator<String>> namesOn(Connection connection) throws SQLException {
+        DatabaseLocation known = location;
+        if (known == null || !known.isReachableFrom(connection)) {
+            known = location();
+            if (!known.isReachableFrom(connection)) {
+                return Optional.empty();
+            }
+        }
+        String prefix = known.qualify("", connection).orElse("");
+        return Optional.of(table -> prefix + table);
     }
 
     /** Reads the location again, because a failover can change it. */

@@ -1,42 +1,64 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import io.distlock.txn.messaging.MessageBranch;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Withdraws a message if the try or the savepoint that sent it rolls back while the distributed transaction continues. Confined to one thread
- * at a time.
+ * Withdraws messages that are still in memory if the method or the savepoint that sent them rolls back while the transaction continues.
+ * Confined to one thread at a time.
  */
 final class MessageWithdrawal implements TransactionSynchronization {
 
-    private final MessageBranch branch;
-    private final String id;
-    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(1));
+    private final Object owner;
+    private final Consumer<String> withdraw;
+    private final List<String> ids = new ArrayList<>();
 
-    MessageWithdrawal(MessageBranch branch, String id) {
-        this.branch = branch;
-        this.id = id;
+    /** How many messages precede each savepoint. An unknown savepoint precedes all. */
+    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(1);
+
+    private MessageWithdrawal(Object owner, Consumer<String> withdraw) {
+        this.owner = owner;
+        this.withdraw = withdraw;
+    }
+
+    /** Ties a message to the current synchronization scope, which gets one instance for all messages of an owner. */
+    static void register(Object owner, Consumer<String> withdraw, String id) {
+        for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
+            if (known instanceof MessageWithdrawal withdrawal && withdrawal.owner.equals(owner)) {
+                withdrawal.ids.add(id);
+                return;
+            }
+        }
+        MessageWithdrawal withdrawal = new MessageWithdrawal(owner, withdraw);
+        withdrawal.ids.add(id);
+        TransactionSynchronizationManager.registerSynchronization(withdrawal);
     }
 
     @Override
     public void savepoint(Object savepoint) {
-        laterSavepoints.add(savepoint);
+        savepoints.put(savepoint, ids.size());
     }
 
     @Override
     public void savepointRollback(Object savepoint) {
-        if (!laterSavepoints.contains(savepoint)) {
-            branch.withdraw(id);
-        }
+        withdrawFrom(savepoints.getOrDefault(savepoint, 0));
     }
 
     @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
-            branch.withdraw(id);
+            withdrawFrom(0);
         }
+    }
+
+    private void withdrawFrom(int first) {
+        List<String> later = ids.subList(Math.min(first, ids.size()), ids.size());
+        later.forEach(withdraw);
+        later.clear();
     }
 }

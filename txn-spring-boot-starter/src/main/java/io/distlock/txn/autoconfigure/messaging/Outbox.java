@@ -6,21 +6,21 @@ import io.distlock.txn.messaging.LocalMessages;
 import io.distlock.txn.messaging.MessageParticipant;
 import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.MessageSender;
+import io.distlock.txn.messaging.MessageTables;
 import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.tcc.OutboxTable;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.random.RandomGenerator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.function.SingletonSupplier;
@@ -31,25 +31,28 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
     /** Stops after the transaction engines, which still commit messages, and before the broker connections. */
     private static final int PHASE = Integer.MAX_VALUE / 4;
 
-    private static final int THREADS_MAX = 64;
+    private static final int THREADS_MAX = 128;
     private static final int SERVICE_NAME_LENGTH_MAX = 46;
-    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration DRAIN_CHECK_INTERVAL = Duration.ofMillis(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final MessageRelay relay;
     private final MessageParticipant participant;
-    private final SingletonSupplier<OutboxTable> prepared;
+    private final boolean isOrdered;
+    private final SingletonSupplier<MessageParticipant> prepared;
+    private final SecureRandom random = new SecureRandom();
     private volatile @Nullable Threads threads;
 
-    private record Threads(ThreadPoolExecutor senders, ScheduledThreadPoolExecutor poller) {}
+    private record Threads(
+            MessageRelay.Run run, Thread relay, ThreadPoolExecutor senders, ScheduledThreadPoolExecutor monitors) {}
 
-    /** @param schema prepares the table; runs once, before its first use */
-    Outbox(OutboxTable table, MessageSender sender, Duration retryInterval, Runnable schema) {
-        this.relay = new MessageRelay(table, sender, retryInterval, this::execute, System::nanoTime);
-        this.participant = new MessageParticipant(table, relay);
+    /** @param schema prepares the tables; runs once, before their first use */
+    Outbox(MessageTables tables, MessageSender sender, Duration retryInterval, Runnable schema) {
+        this.relay = new MessageRelay(tables, sender, retryInterval, System::nanoTime, random);
+        this.participant = new MessageParticipant(tables, relay);
+        this.isOrdered = tables.isOrdered();
         this.prepared = SingletonSupplier.of(() -> {
             schema.run();
-            return table;
+            return participant;
         });
     }
 
@@ -68,8 +71,18 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
         return participant;
     }
 
-    LocalMessages localMessages(RandomGenerator random) {
-        return new LocalMessages(prepared.obtain(), relay, random);
+    boolean isOrdered() {
+        return isOrdered;
+    }
+
+    /** Creates or checks the tables, unless that has been done. */
+    void prepare() {
+        prepared.obtain();
+    }
+
+    /** @param qualifier returns the name by which the transaction's connection reaches a table */
+    LocalMessages localMessages(UnaryOperator<String> qualifier) {
+        return participant.local(qualifier, random);
     }
 
     OutboxTable.Backlog backlog() {
@@ -78,8 +91,7 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
 
     @Override
     public Collection<? extends TransactionParticipant> participants() {
-        prepared.obtain();
-        return List.of(participant);
+        return List.of(prepared.obtain());
     }
 
     @Override
@@ -97,8 +109,8 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
 
     @Override
     public void start() {
-        prepared.obtain();
-        // The queue holds at most one task per lane.
+        prepare();
+        // The relay bounds the queue.
         ThreadPoolExecutor senders = new ThreadPoolExecutor(
                 THREADS_MAX,
                 THREADS_MAX,
@@ -107,10 +119,16 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
                 new LinkedBlockingQueue<>(),
                 named("distlock-txn-messages-"));
         senders.allowCoreThreadTimeOut(true);
-        ScheduledThreadPoolExecutor poller = new ScheduledThreadPoolExecutor(1, named("distlock-txn-messages-poll-"));
-        threads = new Threads(senders, poller);
-        long interval = relay.pollInterval().toMillis();
-        var unused = poller.scheduleWithFixedDelay(relay::poll, interval, interval, TimeUnit.MILLISECONDS);
+        ScheduledThreadPoolExecutor monitors =
+                new ScheduledThreadPoolExecutor(2, named("distlock-txn-messages-monitor-"));
+        MessageRelay.Run run = relay.start(senders);
+        Thread thread = named("distlock-txn-messages-relay-").newThread(run);
+        threads = new Threads(run, thread, senders, monitors);
+        thread.start();
+        var unusedMonitor = monitors.scheduleWithFixedDelay(
+                relay::monitor, 0, relay.monitorInterval().toMillis(), TimeUnit.MILLISECONDS);
+        var unusedGuard = monitors.scheduleWithFixedDelay(
+                relay::guardLease, 0, MessageRelay.GUARD_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** What is not delivered in time stays in the table for another instance. */
@@ -120,30 +138,21 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
         if (running == null) {
             return;
         }
-        running.poller().shutdown();
-        long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-        while (!relay.isIdle()
-                && deadline - System.nanoTime() > 0
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(DRAIN_CHECK_INTERVAL.toNanos());
+        running.run().stop();
+        try {
+            running.relay().join(STOP_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         threads = null;
-        running.poller().shutdownNow();
+        running.relay().interrupt();
+        running.monitors().shutdownNow();
         running.senders().shutdownNow();
-        relay.forgetQueued();
     }
 
     @Override
     public boolean isRunning() {
         return threads != null;
-    }
-
-    private void execute(Runnable task) {
-        Threads running = threads;
-        if (running == null) {
-            throw new RejectedExecutionException("Messages are not being delivered");
-        }
-        running.senders().execute(task);
     }
 
     /** The threads do not inherit the thread locals of the request that happens to start them. */

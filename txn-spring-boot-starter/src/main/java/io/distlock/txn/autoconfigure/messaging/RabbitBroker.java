@@ -66,6 +66,7 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                             .formatted(name));
         }
         Message converted = convert(template, message, id, context);
+        StoredMessage.requireStorable(message.exchange() + "/" + message.routingKey(), converted.getBody().length);
         AMQP.BasicProperties properties = new DefaultMessagePropertiesConverter()
                 .fromMessageProperties(converted.getMessageProperties(), template.getEncoding());
         Base64.Encoder base64 = Base64.getEncoder();

@@ -21,16 +21,21 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class SpringTransactionalMessages implements TransactionalMessages {
 
     private final MessageParticipant participant;
+    private final boolean isOrdered;
     private final LocalOutbox local;
+    private final CommitHooks hooks;
     private final MessageSerializer serializer;
     private final Supplier<TransactionCoordinator> coordinator;
 
     SpringTransactionalMessages(
-            MessageParticipant participant,
+            Outbox outbox,
             LocalOutbox local,
+            CommitHooks hooks,
             MessageSerializer serializer,
             Supplier<TransactionCoordinator> coordinator) {
-        this.participant = participant;
+        this.participant = outbox.participant();
+        this.isOrdered = outbox.isOrdered();
+        this.hooks = hooks;
         this.local = local;
         this.serializer = serializer;
         this.coordinator = coordinator;
@@ -41,7 +46,13 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         Function<String, StoredMessage> stored = id -> serializer.serialize(message, id);
         Optional<Transaction> ofTry = RunningTry.current();
         if (ofTry.isPresent()) {
-            return add(ofTry.get(), stored, true);
+            String id = add(ofTry.get(), stored, true);
+            // A try releases its row locks before the vote.
+            MessageBranch branch = participant.branchOf(ofTry.get());
+            if (isOrdered && !hooks.beforeInnermostCommit(branch, branch::write)) {
+                branch.write();
+            }
+            return id;
         }
         Optional<Transaction> distributed = coordinator.get().current();
         if (distributed.isEmpty() || isBypassed()) {
@@ -64,7 +75,7 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         MessageBranch branch = participant.branchOf(transaction);
         String id = branch.add(stored);
         if (canRollBackInPart && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new MessageWithdrawal(branch, id));
+            MessageWithdrawal.register(branch, branch::withdraw, id);
         }
         return id;
     }

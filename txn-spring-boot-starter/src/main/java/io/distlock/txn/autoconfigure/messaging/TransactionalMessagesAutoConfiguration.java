@@ -6,10 +6,10 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.tcc.BranchTables;
 import io.distlock.txn.autoconfigure.tcc.DistributedTransactionTccAutoConfiguration;
 import io.distlock.txn.autoconfigure.tcc.TccProperties;
+import io.distlock.txn.messaging.MessageTables;
 import io.distlock.txn.messaging.TransactionalMessages;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
-import java.security.SecureRandom;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -55,11 +55,15 @@ public final class TransactionalMessagesAutoConfiguration {
             BranchTables tables,
             TransactionalMessagesProperties properties,
             Environment environment) {
-        return new Outbox(
-                database.table(Outbox.participantName(environment.getProperty("spring.application.name", ""))),
-                brokers,
-                properties.retryInterval(),
-                () -> database.prepare(tables));
+        MessageTables stored = database.tables(
+                Outbox.participantName(environment.getProperty("spring.application.name", "")), properties.ordered());
+        return new Outbox(stored, brokers, properties.retryInterval(), () -> database.prepare(tables, stored));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    static CommitHooks transactionalMessagesCommitHooks() {
+        return new CommitHooks();
     }
 
     @Bean
@@ -68,12 +72,13 @@ public final class TransactionalMessagesAutoConfiguration {
             Outbox outbox,
             MessageDatabase database,
             MessageBrokers brokers,
+            CommitHooks hooks,
             ObjectProvider<TransactionCoordinator> coordinator,
             ObjectProvider<ObservationRegistry> observations) {
-        SecureRandom random = new SecureRandom();
         return new SpringTransactionalMessages(
-                outbox.participant(),
-                new LocalOutbox(database, () -> outbox.localMessages(random)),
+                outbox,
+                new LocalOutbox(database, outbox, hooks),
+                hooks,
                 new MessageSerializer(
                         brokers, SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))),
                 SingletonSupplier.of(coordinator::getObject));

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -13,14 +14,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param connections Maximum number of database connections that are opened for messages, in addition to the application's pool.
  * @param retryInterval Time after which a failed delivery is first retried, and after which another instance takes over from a crashed one.
  *     At least one second.
+ * @param ordered Whether messages with the same destination and key keep their order across transactions, instances and failures. Selects
+ *     a stored format with two more tables, so all instances must be upgraded first.
  */
 @ConfigurationProperties("distlock.txn.messages")
 public record TransactionalMessagesProperties(
         @DefaultValue("false") boolean enabled,
         @Nullable String dataSource,
         @DefaultValue("4") int connections,
-        @DefaultValue("10s") Duration retryInterval) {
+        @DefaultValue("10s") Duration retryInterval,
+        @DefaultValue("false") boolean ordered) {
 
+    @ConstructorBinding
     public TransactionalMessagesProperties {
         if (connections < 1) {
             throw new IllegalArgumentException(
@@ -31,5 +36,11 @@ public record TransactionalMessagesProperties(
                     "distlock.txn.messages.retry-interval is %d ms, must be at least 1s. A number without a unit means milliseconds"
                             .formatted(retryInterval.toMillis()));
         }
+    }
+
+    /** Creates settings without ordering. */
+    public TransactionalMessagesProperties(
+            boolean enabled, @Nullable String dataSource, int connections, Duration retryInterval) {
+        this(enabled, dataSource, connections, retryInterval, false);
     }
 }

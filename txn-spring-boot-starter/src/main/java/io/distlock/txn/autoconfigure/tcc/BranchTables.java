@@ -27,6 +27,11 @@ public final class BranchTables {
         added.add(new JdbcLocalTransactions(dataSource));
     }
 
+    /** Returns whether tables are created at startup. */
+    public SchemaInitialization initialization() {
+        return initialization;
+    }
+
     boolean isEmpty() {
         return managers.inUse().isEmpty() && added.isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -42,9 +43,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which transaction a message follows, in every mode. A recording broker replaces Kafka. */
+/** Which transaction a message follows, in every mode. A recording broker replaces Kafka, and gives all messages one key. */
 @ParameterizedClass
-@EnumSource(TransactionalMessagesTests.Mode.class)
+@CsvSource({"WITHOUT_XA, false", "JTA, false", "JOINED, false", "WITHOUT_XA, true", "JTA, true", "JOINED, true"})
 class TransactionalMessagesTests {
 
     enum Mode {
@@ -64,8 +65,11 @@ class TransactionalMessagesTests {
         }
     }
 
-    @Parameter
+    @Parameter(0)
     Mode mode;
+
+    @Parameter(1)
+    boolean ordered;
 
     private final RecordingBroker broker = new RecordingBroker();
 
@@ -184,26 +188,52 @@ class TransactionalMessagesTests {
     }
 
     @Test
-    void localTransactionInAnotherSchemaIsRejected() {
-        run(runner(mode.withoutJta()), app -> assertThatIllegalStateException()
-                .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
-                    app.jdbc().execute("CREATE SCHEMA tenant; SET SCHEMA tenant");
-                    app.send("a");
-                }))
-                .withMessageContainingAll("schema TENANT", "cannot commit together"));
+    void messagesOfAnotherSchemaAreStoredWhereTheRelayFindsThem() {
+        run(runner(mode.withoutJta()), app -> {
+            app.jdbc().execute("CREATE SCHEMA tenant");
+            app.jdbc().execute("CREATE TABLE tenant.distlock_txn_branch AS TABLE distlock_txn_branch");
+
+            app.local(Propagation.REQUIRED, () -> {
+                app.send("a");
+                app.jdbc().execute("SET SCHEMA tenant");
+                app.send("b");
+            });
+
+            await().atMost(TestTimeout.LIMIT)
+                    .untilAsserted(() -> assertThat(broker.delivered).containsExactly("a", "b"));
+        });
     }
 
     @Test
-    void messageAfterAChangeOfSchemaIsRejected() {
+    void localTransactionInAnotherDatabaseIsRejected() {
         run(runner(mode.withoutJta()), app -> assertThatIllegalStateException()
-                .isThrownBy(() -> app.local(Propagation.REQUIRED, () -> {
-                    app.jdbc().execute("CREATE SCHEMA tenant");
-                    app.jdbc().execute("CREATE TABLE tenant.distlock_txn_branch AS TABLE distlock_txn_branch");
-                    app.send("a");
-                    app.jdbc().execute("SET SCHEMA tenant");
-                    app.send("b");
-                }))
-                .withMessageContainingAll("schema TENANT", "cannot commit together"));
+                .isThrownBy(() -> new TransactionTemplate(
+                                new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:tenant")))
+                        .executeWithoutResult(status -> app.send("a")))
+                .withMessageContainingAll("mem:tenant", "cannot commit together"));
+    }
+
+    @Test
+    void plainTransactionFollowsSavepointsAndIncludesMessagesOfItsCommit() {
+        run(runner(mode.withoutJta()), app -> {
+            app.local(Propagation.REQUIRED, () -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("first")));
+                app.send("a");
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("nested")));
+                app.local(Propagation.NESTED, () -> app.send("b"));
+            });
+            app.local(Propagation.REQUIRED, () -> TransactionSynchronizationManager.registerSynchronization(
+                    new TransactionSynchronization() {
+                        @Override
+                        public void beforeCompletion() {
+                            app.send("c");
+                        }
+                    }));
+
+            app.assertDelivered("a", "b", "c");
+        });
     }
 
     @Test
@@ -305,6 +335,7 @@ class TransactionalMessagesTests {
                         selected.property,
                         "distlock.txn.http.enabled=false",
                         "distlock.txn.messages.enabled=true",
+                        "distlock.txn.messages.ordered=" + ordered,
                         "distlock.txn.messages.retry-interval=1h");
     }
 
@@ -369,6 +400,9 @@ class TransactionalMessagesTests {
             await().atMost(TestTimeout.LIMIT).until(() -> jdbc().queryForList(
                             "SELECT 1 FROM distlock_txn_branch WHERE state IN ('TRIED', 'SENDING')")
                     .isEmpty());
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> !context.getBean(Outbox.class).isOrdered()
+                            || jdbc().queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
         }
     }
 
@@ -428,7 +462,9 @@ class TransactionalMessagesTests {
 
         @Override
         public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
-            return new StoredMessage(id, name(), "none", message.topic(), Map.of());
+            String destination = message.topic().equals(BLOCKED) ? BLOCKED : "events";
+            return new StoredMessage(
+                    id, name(), "none", destination, Map.of(StoredMessage.KEY, "one", "topic", message.topic()));
         }
 
         @Override
@@ -436,7 +472,7 @@ class TransactionalMessagesTests {
             if (message.destination().equals(BLOCKED)) {
                 unblocked.await();
             }
-            delivered.add(message.destination());
+            delivered.add(message.fields().get("topic"));
         }
     }
 }

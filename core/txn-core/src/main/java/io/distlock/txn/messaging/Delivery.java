@@ -1,0 +1,29 @@
+package io.distlock.txn.messaging;
+
+import io.distlock.txn.Printable;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to send messages in order. It ends at the first failure.
+ *
+ * @param isRetry whether the first message has failed before, so that nothing is sent behind it until it is acknowledged
+ * @param isPermitted asked before each message, on any thread
+ * @param onEnd called once, on the relay's thread, when none of the messages is in flight any more
+ */
+record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier isPermitted, Consumer<Result> onEnd) {
+
+    /**
+     * How far a delivery got.
+     *
+     * @param delivered the number of leading messages that the broker has acknowledged
+     * @param error why the next message failed; null if there is none, or the attempt was only interrupted
+     */
+    record Result(int delivered, @Nullable String error) {}
+
+    static String describe(StoredMessage message, Throwable failure) {
+        return "Message %s for '%s': %s".formatted(message.id(), Printable.of(message.address()), Printable.of(failure));
+    }
+}

@@ -1,0 +1,52 @@
+package io.distlock.txn.messaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.distlock.txn.BranchId;
+import java.util.UUID;
+
+/**
+ * The stored number of a sequence of messages that keep their order: those of one service, destination and key. From the highest bit, it
+ * has a zero, 20 bits for the destination, 5 for the slot, which is the unit of ownership, and 38 more for the key. Stateless.
+ */
+final class Lane {
+
+    static final int SLOTS = 32;
+
+    private static final int SLOT_SHIFT = 38;
+    private static final int DESTINATION_SHIFT = 43;
+    private static final long KEY_BITS = (1L << DESTINATION_SHIFT) - 1;
+
+    private Lane() {}
+
+    /** Messages without a key share a lane with those of the same call. */
+    static long of(BranchId branch, StoredMessage message) {
+        String destination = branch.participant() + "/" + message.target();
+        String key = message.key().map(text -> "key/" + text).orElseGet(() -> "branch/" + branch);
+        return (hash(destination) & Long.MAX_VALUE & ~KEY_BITS) | (hash(destination + "/" + key) & KEY_BITS);
+    }
+
+    /** Returns the highest lane of the same destination, which also identifies that destination. */
+    static long endOfDestination(long lane) {
+        return lane | KEY_BITS;
+    }
+
+    /** Returns the highest lane of the same destination and slot. */
+    static long endOfSlot(long lane) {
+        return lane | ((1L << SLOT_SHIFT) - 1);
+    }
+
+    /** Whether the lane belongs to a set of slots, which has one bit for each. */
+    static boolean isIn(long lane, int slots) {
+        return (slots & slotBit(lane)) != 0;
+    }
+
+    static int slotBit(long lane) {
+        return 1 << (int) ((lane >>> SLOT_SHIFT) % SLOTS);
+    }
+
+    private static long hash(String text) {
+        UUID digest = UUID.nameUUIDFromBytes(text.getBytes(UTF_8));
+        return digest.getMostSignificantBits() ^ digest.getLeastSignificantBits();
+    }
+}

@@ -1,0 +1,68 @@
+package io.distlock.txn.messaging;
+
+import io.distlock.txn.BranchId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Numbers the messages of one branch, and holds them until they are written. Not thread-safe. */
+final class MessageBuffer {
+
+    private static final int ORDERED_LENGTH_MAX = 128 * 1024 * 1024;
+
+    private final BranchId branch;
+    private final boolean isOrdered;
+    private final Map<String, MessageLine> messages = new LinkedHashMap<>();
+    private int numbers;
+    private int length;
+
+    /** @param isOrdered false if all messages must fit in one row of the released format */
+    MessageBuffer(BranchId branch, boolean isOrdered) {
+        this.branch = branch;
+        this.isOrdered = isOrdered;
+    }
+
+    String nextId() {
+        return branch.transaction() + ":" + branch.branch() + ":" + ++numbers;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the message does not fit. */
+    void add(MessageLine message) {
+        int lengthMax = isOrdered ? ORDERED_LENGTH_MAX : MessageLines.LENGTH_MAX;
+        if (message.text().length() > lengthMax - length) {
+            throw new IllegalArgumentException(
+                    ("The message for '%s' is too large: it needs %d characters in Base64, and the messages of this transaction have %d of"
+                                    + " %d left. %s")
+                            .formatted(
+                                    message.address().address(),
+                                    message.text().length(),
+                                    lengthMax - length,
+                                    lengthMax,
+                                    isOrdered
+                                            ? "Split the work into several transactions"
+                                            : "Set distlock.txn.messages.ordered=true, or send a reference instead of the data"));
+        }
+        length += message.text().length();
+        messages.put(message.address().id(), message);
+    }
+
+    /** Returns false if the message is not here. */
+    boolean remove(String id) {
+        MessageLine removed = messages.remove(id);
+        if (removed != null) {
+            length -= removed.text().length();
+        }
+        return removed != null;
+    }
+
+    boolean isEmpty() {
+        return messages.isEmpty();
+    }
+
+    List<MessageLine> drain() {
+        List<MessageLine> drained = List.copyOf(messages.values());
+        messages.clear();
+        length = 0;
+        return drained;
+    }
+}

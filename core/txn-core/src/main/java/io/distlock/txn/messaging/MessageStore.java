@@ -1,0 +1,63 @@
+package io.distlock.txn.messaging;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the relay needs of the ordered format. Each read sees one committed state. Implementations are thread-safe; all methods block. */
+interface MessageStore {
+
+    enum State {
+        READY,
+        /** Its transaction is undecided, or older messages of the released format have to go first. */
+        HELD,
+        /** It has failed, and its retry is not due. */
+        POSTPONED
+    }
+
+    /**
+     * A message.
+     *
+     * @param content null if it is large
+     */
+    record Row(long id, long lane, State state, int attempts, int length, @Nullable String content) {}
+
+    /**
+     * The lane of a row.
+     *
+     * @param isReady whether the row belongs to this service, and is neither undecided nor postponed
+     */
+    record Sighting(long lane, boolean isReady) {}
+
+    record Failure(long id, String error, Duration delay) {}
+
+    /**
+     * The stored {@link Roster}.
+     *
+     * @param revision zero if there is none yet
+     */
+    record StoredRoster(long revision, String text, long nowMillis) {}
+
+    /** Returns the first rows of all services above a lane, in the order of their lanes. */
+    List<Sighting> scan(long afterLane, int limit) throws Exception;
+
+    /** Returns the first rows of these lanes, by lane and then in the order of delivery. */
+    List<Row> rows(Collection<Long> lanes, int limit) throws Exception;
+
+    Map<Long, String> contents(Collection<Long> ids) throws Exception;
+
+    OptionalLong lastId() throws Exception;
+
+    /** Deletes rows, the first ones first, unless the member has lost its slots. */
+    void delete(List<Long> ids, String member) throws Exception;
+
+    void postpone(List<Failure> failures) throws Exception;
+
+    StoredRoster roster() throws Exception;
+
+    /** Returns false if the revision is no longer current. */
+    boolean replaceRoster(long revision, String text) throws Exception;
+}

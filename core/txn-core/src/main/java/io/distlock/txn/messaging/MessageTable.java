@@ -1,0 +1,430 @@
+package io.distlock.txn.messaging;
+
+import io.distlock.jdbc.SqlDialect;
+import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionId;
+import io.distlock.txn.tcc.LocalTransactions;
+import io.distlock.txn.tcc.OutboxTable;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ordered format: one row per message in {@code distlock_txn_message}, and one per service in {@code distlock_txn_relay}. The scripts
+ * {@code io/distlock/txn/message-<platform>.sql} create both.
+ *
+ * <p>The relay's queries have no parameters, so that they are planned each time. The table is usually empty, and a plan that was cached
+ * then would read all of a backlog for every page. Thread-safe; all methods block.
+ */
+public final class MessageTable implements MessageStore {
+
+    public static final String NAME = "distlock_txn_message";
+
+    private static final int INLINE_LENGTH_MAX = 8192;
+    private static final int ROWS_PER_INSERT = 128;
+    private static final int LENGTH_PER_INSERT = 500_000;
+    private static final int IDS_PER_DELETE = 1000;
+    private static final int ROWS_PER_LISTING = 20_000;
+    private static final int ERROR_LENGTH_MAX = 1500;
+
+    private static final String INSERT =
+            "INSERT INTO %s (lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at) VALUES ";
+    private static final String ROWS =
+            """
+            SELECT id, lane, CASE WHEN retry_at > %s THEN 2 WHEN held OR created_at >=
+              (SELECT min(b.created_at) FROM distlock_txn_branch b WHERE b.state = 'SENDING' AND b.%s) THEN 1 ELSE 0 END,
+              attempts, content_length, CASE WHEN content_length <= %s THEN content END
+            FROM %s WHERE lane IN (%s) ORDER BY lane, backdated, id LIMIT %s""";
+    private static final String PENDING =
+            """
+            SELECT transaction_id, branch, min(created_at), %s, max(attempts), max(last_error)
+            FROM (SELECT id, transaction_id, branch, created_at, attempts, last_error FROM distlock_txn_message
+              WHERE %s AND NOT held ORDER BY id LIMIT %s) m
+            GROUP BY transaction_id, branch ORDER BY min(id) LIMIT %s""";
+
+    private final String participant;
+    private final String isOwn;
+    private final LocalTransactions statements;
+    private final int timeoutSeconds;
+    private volatile boolean isPresent;
+
+    /** @param statements must not read uncommitted rows, and should commit each statement by itself, so that a pause holds no lock */
+    public MessageTable(String participant, LocalTransactions statements, Duration statementTimeout) {
+        if (!participant.matches("[A-Za-z0-9._:-]+")) {
+            throw new IllegalArgumentException("Not the name of a participant: " + participant);
+        }
+        this.participant = participant;
+        this.isOwn = "participant = '" + participant + "'";
+        this.statements = statements;
+        this.timeoutSeconds = Math.toIntExact(statementTimeout.toSeconds());
+    }
+
+    /** Throws if one of the tables cannot be read. */
+    public void requireReadable() throws Exception {
+        query(dialect -> "SELECT lane, revision FROM distlock_txn_message, distlock_txn_relay WHERE 1 = 0", (row, dialect) -> true);
+        isPresent = true;
+    }
+
+    /** Whether the tables have been seen. Does not block. */
+    boolean isKnown() {
+        return isPresent;
+    }
+
+    /** Looks for the tables, without causing an error in the server's log if there are none. */
+    void look() throws Exception {
+        boolean isListed = statements.inTransaction(connection -> {
+            String name = connection.getMetaData().storesUpperCaseIdentifiers() ? NAME.toUpperCase(Locale.ROOT) : NAME;
+            try (ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null, name, null)) {
+                return tables.next();
+            }
+        });
+        if (isListed) {
+            requireReadable();
+        }
+    }
+
+    /**
+     * Inserts messages in the caller's transaction, and returns their lanes.
+     *
+     * @param table the name by which this connection reaches the table
+     * @param held whether they wait for {@link #release}
+     */
+    Set<Long> insert(Connection connection, String table, BranchId branch, Collection<MessageLine> messages, boolean held)
+            throws SQLException {
+        return insert(connection, table, branch, messages, held, null);
+    }
+
+    /** Inserts messages of the released format ahead of all others in their lanes, in the order of their creation. */
+    void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
+            throws SQLException {
+        var unused = insert(connection, NAME, branch, messages.stream().map(MessageLine::of).toList(), false, created);
+    }
+
+    /** Lets the held messages of a branch go in the caller's transaction, and returns some of their lanes. */
+    List<Long> release(Connection connection, BranchId branch) throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        update(connection, "UPDATE " + byTransaction(dialect) + " SET held = FALSE WHERE " + isOf(branch));
+        return query(
+                connection,
+                "SELECT lane FROM " + NAME + " WHERE " + isOf(branch) + " LIMIT " + LaneFinder.PAGE_SIZE,
+                (row, unused) -> row.getLong(1));
+    }
+
+    /** Deletes all messages of a branch in the caller's transaction. */
+    void erase(Connection connection, BranchId branch) throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        update(connection, delete(dialect) + byTransaction(dialect) + " WHERE " + isOf(branch));
+    }
+
+    /** Deletes some held messages of a branch in the caller's transaction. */
+    void erase(Connection connection, BranchId branch, Set<String> messageIds) throws SQLException {
+        List<Long> ids = query(
+                        connection,
+                        "SELECT id, SUBSTRING(content, 1, 200) FROM " + NAME + " WHERE " + isOf(branch),
+                        (row, dialect) -> Map.entry(row.getLong(1), MessageLines.idOf(row.getString(2))))
+                .stream()
+                .filter(row -> messageIds.contains(row.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        delete(connection, ids, "");
+    }
+
+    /** Deletes the committed messages of a branch; false if there are none. */
+    boolean discard(BranchId branch) throws Exception {
+        return statements.inTransaction(connection -> {
+            SqlDialect dialect = SqlDialect.of(connection);
+            return update(connection, delete(dialect) + byTransaction(dialect) + " WHERE NOT held AND " + isOf(branch)) > 0;
+        });
+    }
+
+    /** Returns the first messages of a branch. */
+    List<StoredMessage> messagesOf(BranchId branch, int limit) throws Exception {
+        List<Long> ids = query(
+                dialect -> "SELECT id FROM " + NAME + " WHERE " + isOf(branch) + " ORDER BY id LIMIT " + limit,
+                (row, dialect) -> row.getLong(1));
+        List<StoredMessage> messages = new ArrayList<>();
+        for (Long id : ids) { // one by one and without payloads, which can be large
+            contents(List.of(id)).values().forEach(line -> messages.add(MessageLines.message(line).withoutPayload()));
+        }
+        return messages;
+    }
+
+    /** Returns the branches of the oldest committed messages, optionally of one transaction. */
+    List<PendingMessages.Pending> pending(Optional<TransactionId> transaction, int limit) throws Exception {
+        String condition = isOwn + transaction.map(id -> " AND transaction_id = '" + id + "'").orElse("");
+        return query(
+                dialect -> PENDING.formatted(dialect.now(), condition, ROWS_PER_LISTING, limit),
+                (row, dialect) -> new PendingMessages.Pending(
+                        new BranchId(TransactionId.parse(row.getString(1)), row.getString(2), participant),
+                        age(row, 3, dialect),
+                        row.getInt(5),
+                        Optional.ofNullable(row.getString(6))));
+    }
+
+    /** Counts the committed messages. */
+    OutboxTable.Backlog backlog() throws Exception {
+        return query(
+                        dialect -> "SELECT count(*), min(created_at), %s FROM %s WHERE %s AND NOT held"
+                                .formatted(dialect.now(), NAME, isOwn),
+                        (row, dialect) -> new OutboxTable.Backlog(
+                                row.getLong(1), row.getLong(1) == 0 ? Duration.ZERO : age(row, 2, dialect)))
+                .get(0);
+    }
+
+    @Override
+    public List<Sighting> scan(long afterLane, int limit) throws Exception {
+        return query(
+                dialect -> ("SELECT lane, %s AND NOT held AND (retry_at IS NULL OR retry_at <= %s) FROM %s WHERE lane > %s"
+                                + " ORDER BY lane LIMIT %s")
+                        .formatted(isOwn, dialect.now(), byLane(dialect), afterLane, limit),
+                (row, dialect) -> new Sighting(row.getLong(1), row.getBoolean(2)));
+    }
+
+    @Override
+    public List<Row> rows(Collection<Long> lanes, int limit) throws Exception {
+        return query(
+                dialect -> ROWS.formatted(dialect.now(), isOwn, INLINE_LENGTH_MAX, byLane(dialect), list(lanes), limit),
+                (row, dialect) -> new Row(
+                        row.getLong(1),
+                        row.getLong(2),
+                        switch (row.getInt(3)) {
+                            case 0 -> State.READY;
+                            case 1 -> State.HELD;
+                            default -> State.POSTPONED;
+                        },
+                        row.getInt(4),
+                        row.getInt(5),
+                        row.getString(6)));
+    }
+
+    @Override
+    public Map<Long, String> contents(Collection<Long> ids) throws Exception {
+        return query(
+                        dialect -> "SELECT id, content FROM " + NAME + " WHERE id IN (" + list(ids) + ")",
+                        (row, dialect) -> Map.entry(row.getLong(1), row.getString(2)))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    @Override
+    public OptionalLong lastId() throws Exception {
+        return query(dialect -> "SELECT id FROM " + NAME + " ORDER BY id DESC LIMIT 1", (row, dialect) -> row.getLong(1))
+                .stream()
+                .mapToLong(Long::longValue)
+                .findFirst();
+    }
+
+    @Override
+    public void delete(List<Long> ids, String member) throws Exception {
+        if (!ids.isEmpty()) {
+            String fence = " AND EXISTS (SELECT 1 FROM distlock_txn_relay r WHERE r.%s AND r.members LIKE '%%%s%%')"
+                    .formatted(isOwn, Roster.evidenceOf(member));
+            statements.inTransaction(connection -> delete(connection, ids, fence));
+        }
+    }
+
+    @Override
+    public void postpone(List<Failure> failures) throws Exception {
+        if (failures.isEmpty()) {
+            return;
+        }
+        statements.inTransaction(connection -> {
+            String sql = "UPDATE %s SET attempts = attempts + 1, last_error = ?, retry_at = %s WHERE id = ?"
+                    .formatted(NAME, SqlDialect.of(connection).nowPlusMillis());
+            try (PreparedStatement update = prepare(connection, sql)) {
+                for (Failure failure : failures) {
+                    String error = failure.error().replace('\0', ' ');
+                    update.setString(1, error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX)));
+                    update.setLong(2, failure.delay().toMillis());
+                    update.setLong(3, failure.id());
+                    update.addBatch();
+                }
+                return update.executeBatch();
+            }
+        });
+    }
+
+    @Override
+    public StoredRoster roster() throws Exception {
+        return query(
+                        dialect -> "SELECT max(revision), max(members), %s FROM distlock_txn_relay WHERE %s"
+                                .formatted(dialect.nowMicros(), isOwn),
+                        (row, dialect) -> new StoredRoster(
+                                row.getLong(1), row.getLong(1) == 0 ? "" : row.getString(2), row.getLong(3) / 1000))
+                .get(0);
+    }
+
+    @Override
+    public boolean replaceRoster(long revision, String text) throws Exception {
+        return statements.inTransaction(connection -> {
+            String sql = revision == 0
+                    ? "INSERT INTO distlock_txn_relay (members, revision, participant) VALUES (?, ? + 1, ?)"
+                            + " " + SqlDialect.of(connection).unlessPresent()
+                    : "UPDATE distlock_txn_relay SET members = ?, revision = revision + 1 WHERE revision = ? AND participant = ?";
+            try (PreparedStatement write = prepare(connection, sql)) {
+                write.setString(1, text);
+                write.setLong(2, revision);
+                write.setString(3, participant);
+                return write.executeUpdate() > 0;
+            } catch (SQLException e) {
+                if (SqlFailure.of(e) == SqlFailure.DUPLICATE_KEY) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    private Set<Long> insert(
+            Connection connection,
+            String table,
+            BranchId branch,
+            Collection<MessageLine> messages,
+            boolean held,
+            @Nullable Instant created)
+            throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        String values = "(?, ?, ?, ?, ?, ?, ?, ?, " + (created == null ? dialect.now() : "?") + ")";
+        long backdated = created == null ? 0 : Long.MIN_VALUE + ChronoUnit.MICROS.between(Instant.EPOCH, created);
+        Set<Long> lanes = new LinkedHashSet<>();
+        for (List<MessageLine> chunk : chunks(messages)) {
+            String sql = INSERT.formatted(table) + String.join(", ", Collections.nCopies(chunk.size(), values));
+            try (PreparedStatement insert = prepare(connection, sql)) {
+                int index = 1;
+                for (MessageLine message : chunk) {
+                    long lane = Lane.of(branch, message.address());
+                    lanes.add(lane);
+                    insert.setLong(index++, lane);
+                    insert.setLong(index++, backdated);
+                    insert.setString(index++, participant);
+                    insert.setString(index++, branch.transaction().toString());
+                    insert.setString(index++, branch.branch());
+                    insert.setBoolean(index++, held);
+                    insert.setInt(index++, message.text().length());
+                    insert.setString(index++, message.text());
+                    if (created != null) {
+                        dialect.setInstant(insert, index++, created);
+                    }
+                }
+                insert.executeUpdate();
+            }
+        }
+        return lanes;
+    }
+
+    private static List<List<MessageLine>> chunks(Collection<MessageLine> messages) {
+        List<List<MessageLine>> chunks = new ArrayList<>();
+        List<MessageLine> chunk = new ArrayList<>();
+        int length = 0;
+        for (MessageLine message : messages) {
+            if (chunks.isEmpty() || chunk.size() == ROWS_PER_INSERT || length > LENGTH_PER_INSERT) {
+                chunk = new ArrayList<>();
+                chunks.add(chunk);
+                length = 0;
+            }
+            chunk.add(message);
+            length += message.text().length();
+        }
+        return chunks;
+    }
+
+    private int delete(Connection connection, List<Long> ids, String condition) throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        int deleted = 0;
+        for (int first = 0; first < ids.size(); first += IDS_PER_DELETE) {
+            String chunk = list(ids.subList(first, Math.min(ids.size(), first + IDS_PER_DELETE)));
+            deleted += update(
+                    connection, delete(dialect) + using(dialect, "PRIMARY") + " WHERE id IN (" + chunk + ")" + condition);
+        }
+        return deleted;
+    }
+
+    /** The parts of a branch id contain no quotes. */
+    private String isOf(BranchId branch) {
+        return "transaction_id = '" + branch.transaction() + "' AND branch = '" + branch.branch() + "' AND " + isOwn;
+    }
+
+    /** On MySQL, only this form of DELETE takes an index hint. */
+    private static String delete(SqlDialect dialect) {
+        return dialect.platform().equals("mysql") ? "DELETE " + NAME + " FROM " : "DELETE FROM ";
+    }
+
+    private static String byLane(SqlDialect dialect) {
+        return using(dialect, NAME + "_lane");
+    }
+
+    private static String byTransaction(SqlDialect dialect) {
+        return using(dialect, NAME + "_transaction");
+    }
+
+    /** InnoDB scans a small table, and a write then waits for the uncommitted rows of the application. */
+    private static String using(SqlDialect dialect, String index) {
+        return dialect.platform().equals("mysql") ? NAME + " FORCE INDEX (" + index + ")" : NAME;
+    }
+
+    private static String list(Collection<Long> numbers) {
+        return numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    /** Reads a time, and the present from the next column. */
+    private static Duration age(ResultSet row, int column, SqlDialect dialect) throws SQLException {
+        Duration age = Duration.between(dialect.getInstant(row, column), dialect.getInstant(row, column + 1));
+        return age.isNegative() ? Duration.ZERO : age;
+    }
+
+    private <T> List<T> query(Function<SqlDialect, String> sql, RowReader<T> reader) throws Exception {
+        return statements.inTransaction(connection -> query(connection, sql.apply(SqlDialect.of(connection)), reader));
+    }
+
+    private <T> List<T> query(Connection connection, String sql, RowReader<T> reader) throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        try (Statement select = connection.createStatement()) {
+            select.setQueryTimeout(timeoutSeconds);
+            try (ResultSet row = select.executeQuery(sql)) {
+                List<T> rows = new ArrayList<>();
+                while (row.next()) {
+                    rows.add(reader.read(row, dialect));
+                }
+                return rows;
+            }
+        }
+    }
+
+    private int update(Connection connection, String sql) throws SQLException {
+        try (Statement update = connection.createStatement()) {
+            update.setQueryTimeout(timeoutSeconds);
+            return update.executeUpdate(sql);
+        }
+    }
+
+    private PreparedStatement prepare(Connection connection, String sql) throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sql);
+        statement.setQueryTimeout(timeoutSeconds);
+        return statement;
+    }
+
+    @FunctionalInterface
+    private interface RowReader<T> {
+
+        T read(ResultSet row, SqlDialect dialect) throws SQLException;
+    }
+}

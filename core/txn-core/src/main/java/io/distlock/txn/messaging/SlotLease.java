@@ -1,0 +1,123 @@
+package io.distlock.txn.messaging;
+
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * This instance's share of the slots. It changes the {@link Roster} with one conditional update, so a paused instance holds no lock.
+ * Confined to the relay's thread, except where stated.
+ */
+final class SlotLease {
+
+    /** Ends before the stored lease, which leaves time to abort what is in flight. */
+    private static final Duration VALIDITY = Roster.LEASE.minusSeconds(2);
+
+    private final MessageStore store;
+    private final LongSupplier nanoTime;
+    private final RandomGenerator random;
+
+    private String id;
+    private String formerId = "";
+    private Roster others = new Roster(List.of());
+    private volatile Term term = new Term(0, 0, 0);
+
+    /** @param leaving the owned slots that are given up as soon as nothing of them is in flight */
+    private record Term(int owned, int leaving, long untilNanos) {}
+
+    SlotLease(MessageStore store, LongSupplier nanoTime, RandomGenerator random) {
+        this.store = store;
+        this.nanoTime = nanoTime;
+        this.random = random;
+        this.id = newId();
+    }
+
+    String id() {
+        return id;
+    }
+
+    /** The slots for which messages may be started now. Thread-safe. */
+    int active() {
+        Term current = term;
+        return hasExpired(current) ? 0 : current.owned() & ~current.leaving();
+    }
+
+    /** Whether this instance had slots that others may now take. It stays so until {@link #restart}. Thread-safe. */
+    boolean isLost() {
+        Term current = term;
+        return current.owned() != 0 && hasExpired(current);
+    }
+
+    /** The other members, as of the last renewal. */
+    Roster others() {
+        return others;
+    }
+
+    /**
+     * Extends the lease, and moves towards an equal share.
+     *
+     * @param busy the slots that have messages in flight or results to record
+     * @param pinned the slots that must stay with this instance
+     * @return false if another instance has changed the roster meanwhile, or the lease is lost
+     */
+    boolean renew(int busy, int pinned) throws Exception {
+        long started = nanoTime.getAsLong();
+        MessageStore.StoredRoster stored = store.roster();
+        Roster roster = Roster.parse(stored.text()).at(stored.nowMillis());
+        Term before = term;
+        if (before.owned() != 0
+                && (hasExpired(before) || roster.live().stream().noneMatch(member -> member.id().equals(id)))) {
+            term = new Term(before.owned(), 0, started);
+            return false;
+        }
+        Roster rest = roster.without(id).without(formerId);
+        int share = (Lane.SLOTS + rest.live().size()) / (rest.live().size() + 1);
+        int released = before.leaving() & ~busy;
+        int kept = before.owned() & ~released;
+        // The update can succeed without an answer, so the released slots are given up first.
+        term = new Term(kept, before.leaving() & busy, before.untilNanos());
+        int owned = kept | lowest(rest.freeSlots() & ~kept, share - Integer.bitCount(kept));
+        Roster renewed = rest.with(new Roster.Member(id, true, owned, stored.nowMillis() + Roster.LEASE.toMillis()));
+        if (!store.replaceRoster(stored.revision(), renewed.text()) || isLost()) {
+            return false;
+        }
+        others = rest;
+        term = new Term(
+                owned, lowest(owned & ~pinned, Integer.bitCount(owned) - share), started + VALIDITY.toNanos());
+        return true;
+    }
+
+    /** Begins a new term. The next renewal removes the old one, which tells the others that it publishes nothing any more. */
+    void restart() {
+        term = new Term(0, 0, 0);
+        formerId = id;
+        id = newId();
+    }
+
+    /** Frees all slots at once; false if another instance has changed the roster meanwhile. Nothing may be in flight. */
+    boolean leave() throws Exception {
+        term = new Term(0, 0, 0);
+        MessageStore.StoredRoster stored = store.roster();
+        return store.replaceRoster(
+                stored.revision(),
+                Roster.parse(stored.text()).without(id).without(formerId).text());
+    }
+
+    private boolean hasExpired(Term current) {
+        return nanoTime.getAsLong() - current.untilNanos() >= 0;
+    }
+
+    private String newId() {
+        return HexFormat.of().toHexDigits(random.nextLong());
+    }
+
+    private static int lowest(int slots, int count) {
+        int chosen = 0;
+        for (int i = 0; i < count; i++) {
+            chosen |= Integer.lowestOneBit(slots & ~chosen);
+        }
+        return chosen;
+    }
+}

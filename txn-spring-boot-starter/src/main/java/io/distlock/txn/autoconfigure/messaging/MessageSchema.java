@@ -1,0 +1,64 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import io.distlock.jdbc.SqlDialect;
+import io.distlock.jdbc.SqlScript;
+import io.distlock.jdbc.UnsupportedDatabaseException;
+import io.distlock.txn.autoconfigure.MissingTables;
+import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.messaging.MessageTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/** Creates the tables of ordered messages if that is configured, and checks that they exist. Stateless. */
+final class MessageSchema {
+
+    private static final Log logger = LogFactory.getLog(MessageSchema.class);
+    private static final String SCRIPT = "io/distlock/txn/message-%s.sql";
+    private static final String PROBLEM =
+            "distlock.txn.messages.ordered=true needs the tables distlock_txn_message and distlock_txn_relay";
+
+    private MessageSchema() {}
+
+    /** A database that does not answer only fails the startup if the tables are to be created. */
+    static void prepare(DataSource dataSource, MessageTable table, SchemaInitialization initialization) {
+        boolean creates = initialization == SchemaInitialization.ALWAYS
+                || (initialization == SchemaInitialization.EMBEDDED && EmbeddedDatabaseConnection.isEmbedded(dataSource));
+        String script = SCRIPT.formatted("<platform>");
+        try (Connection connection = dataSource.getConnection()) {
+            script = SCRIPT.formatted(SqlDialect.of(connection).platform());
+            if (creates) {
+                SqlScript.of(SqlScript.read(MessageTable.class, "/" + script)).run(connection);
+            }
+        } catch (UnsupportedDatabaseException e) {
+            throw new TransactionConfigurationException(
+                    PROBLEM + ": " + e.getMessage(), "Use one of these databases, or remove the property.");
+        } catch (SQLException e) {
+            if (creates) {
+                throw new DataAccessResourceFailureException(PROBLEM + ", which cannot be created: " + e.getMessage(), e);
+            }
+            logger.debug("The database of messages does not answer", e);
+        }
+        requireReadable(dataSource, table, script);
+    }
+
+    private static void requireReadable(DataSource dataSource, MessageTable table, String script) {
+        try {
+            table.requireReadable();
+        } catch (Exception e) {
+            String problem = PROBLEM + " of " + script + ", which cannot be read: " + e.getMessage();
+            if (MissingTables.in(e, PROBLEM, dataSource).isPresent()) {
+                throw new TransactionConfigurationException(
+                        problem,
+                        "Set distlock.initialize-schema=always, or have Flyway or Liquibase run that script from the jar of txn-core."
+                                + " If the tables exist, grant the user of the DataSource privileges on them.");
+            }
+            logger.warn(problem);
+        }
+    }
+}
