@@ -1,5 +1,21 @@
 package io.distlock.messages;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.TransactionalMessages;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+import org.springframework.transaction.support.TransactionTemplate;
+
 class KafkaMessagesIT extends MessagesContract<TestKafka> {
 
     @Override
@@ -10,5 +26,45 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
     @Override
     Class<?> consumer() {
         return Shipments.class;
+    }
+
+    /** The producer refuses one message, and the broker another one while its successor is on the way. */
+    @Test
+    void undeliverableMessagesDelayOnlyTheirOwnKeys() throws Exception {
+        broker.declare("poisoned");
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
+            AlterConfigOp limit = new AlterConfigOp(new ConfigEntry("max.message.bytes", "50000"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "poisoned"), List.of(limit)))
+                    .all()
+                    .get();
+        }
+        order.close();
+        order = Shop.start(deployment.arguments(
+                Deployment.ORDER, broker.arguments(broker.port()), "--distlock.txn.messages.ordered=true"));
+        try {
+            List<String> healthy = IntStream.range(0, 40).mapToObj(i -> "healthy-" + i).toList();
+            send(List.of(KafkaMessage.of("poisoned", "warm", "healthy-first")));
+            deployment.awaitQuiet();
+
+            send(List.of(KafkaMessage.of("poisoned", "lost", "a").withPartition(7), KafkaMessage.of("poisoned", "lost", "b")));
+            send(List.of(KafkaMessage.of("poisoned", "big", "x".repeat(99_000)), KafkaMessage.of("poisoned", "big", "c")));
+            send(healthy.stream().map(value -> KafkaMessage.of("poisoned", value, value)).toList());
+
+            awaitUndelivered("Partition 7");
+            awaitUndelivered("RecordTooLarge");
+            await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(broker.received("poisoned"))
+                    .extracting(TestBroker.Received::body)
+                    .containsAll(healthy));
+            assertThat(broker.received("poisoned")).allMatch(message -> message.body().startsWith("healthy"));
+        } finally {
+            deployment.database(Deployment.ORDER).sql("DELETE FROM distlock_txn_message").update();
+            order.close();
+            order = Shop.start(deployment.arguments(Deployment.ORDER, broker.arguments(broker.port())));
+        }
+    }
+
+    private void send(List<KafkaMessage> messages) {
+        order.getBean(TransactionTemplate.class)
+                .executeWithoutResult(status -> messages.forEach(order.getBean(TransactionalMessages.class)::send));
     }
 }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class LaneSource implements MessageSource {
 
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration HANDOVER_INTERVAL = Duration.ofMillis(200);
     private static final Duration RENEWAL_RETRY_MAX = Duration.ofMillis(100);
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
@@ -169,7 +170,7 @@ final class LaneSource implements MessageSource {
             renewalNanos = nanoTime.getAsLong() + random.nextLong(RENEWAL_RETRY_MAX.toNanos());
             return;
         }
-        renewalNanos = nanoTime.getAsLong() + RENEWAL_INTERVAL.toNanos();
+        renewalNanos = nanoTime.getAsLong() + (lease.isBalanced() ? RENEWAL_INTERVAL : HANDOVER_INTERVAL).toNanos();
         late.update(lease.others(), busy.keySet()).forEach(this::want);
     }
 
@@ -318,23 +319,24 @@ final class LaneSource implements MessageSource {
             end(batch, new Delivery.Result(0, error), true);
             return;
         }
+        batch.rows.forEach(late::loaded);
         dispatch(batch, messages, batch.rows.get(0).attempts() > 0, result -> {
             for (int i = 0; i < result.delivered(); i++) {
-                late.delivered(batch.lane, batch.rows.get(i), messages.get(i));
+                late.delivered(batch.rows.get(i), messages.get(i));
             }
             end(batch, result, result.delivered() < batch.rows.size());
         });
     }
 
     private boolean repeatsLast(long lane) {
-        Optional<StoredMessage> last = late.toRepeat(lane);
+        Optional<StoredMessage> last = late.beginRepeat(lane);
         if (last.isPresent()) {
             Batch batch = new Batch(lane);
             batch.hasMore = true;
             occupy(batch);
             dispatch(batch, List.of(last.get()), true, result -> {
-                if (result.delivered() > 0) {
-                    late.forget(lane);
+                if (result.delivered() == 0) {
+                    late.repeatFailed(lane);
                 }
                 end(batch, new Delivery.Result(0, null), result.delivered() == 0);
             });

@@ -1,5 +1,7 @@
 package io.distlock.txn.messaging;
 
+import java.util.stream.Stream;
+import java.util.Iterator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +32,8 @@ final class LatePublications {
         /** Null while only one message was delivered, whose duplicate overtakes nothing. */
         private @Nullable StoredMessage last;
 
-        private int weight;
+        private int weight = WEIGHT_OF_LANE;
+        private boolean hasDelivered;
         private boolean isDue;
     }
 
@@ -44,23 +47,24 @@ final class LatePublications {
         return lanes.keySet().stream().mapToInt(Lane::slotBit).reduce(awaitedSlots(), (one, other) -> one | other);
     }
 
-    void delivered(long lane, MessageStore.Row row, StoredMessage message) {
-        if (takeovers.isEmpty() && lanes.isEmpty()) {
-            return;
+    void loaded(MessageStore.Row row) {
+        if (!takeovers.isEmpty()
+                && weight < WEIGHT_MAX / 2
+                && takeovers.stream().anyMatch(one -> Lane.isIn(row.lane(), one.slots()) && row.id() <= one.lastId())
+                && lanes.putIfAbsent(row.lane(), new Watch()) == null) {
+            weight += WEIGHT_OF_LANE;
         }
-        Watch watch = lanes.get(lane);
+    }
+
+    void delivered(MessageStore.Row row, StoredMessage message) {
+        Watch watch = lanes.get(row.lane());
         if (watch != null) {
             weight -= watch.weight;
-            boolean fits = weight + row.length() < WEIGHT_MAX;
-            watch.last = fits ? message : null;
-            watch.weight = fits ? row.length() + Window.OVERHEAD : WEIGHT_OF_LANE;
+            boolean keeps = watch.hasDelivered && weight + row.length() < WEIGHT_MAX;
+            watch.hasDelivered = true;
+            watch.last = keeps ? message : null;
+            watch.weight = keeps ? row.length() + Window.OVERHEAD : WEIGHT_OF_LANE;
             weight += watch.weight;
-        } else if (weight < WEIGHT_MAX / 2
-                && takeovers.stream().anyMatch(one -> Lane.isIn(lane, one.slots()) && row.id() <= one.lastId())) {
-            Watch added = new Watch();
-            added.weight = WEIGHT_OF_LANE;
-            weight += added.weight;
-            lanes.put(lane, added);
         }
     }
 
@@ -72,31 +76,40 @@ final class LatePublications {
      */
     List<Long> update(Roster roster, Set<Long> busy) {
         Set<String> lost = roster.lost().stream().map(Roster.Member::id).collect(Collectors.toSet());
+        // A slot can have several former owners, and each one is repaired when it leaves.
+        int ended = slotsOf(takeovers.stream().filter(takeover -> !lost.contains(takeover.formerOwner())));
         takeovers.removeIf(takeover -> !lost.contains(takeover.formerOwner()));
         int awaited = awaitedSlots();
         List<Long> due = new ArrayList<>();
-        for (long lane : List.copyOf(lanes.keySet())) {
-            Watch watch = lanes.get(lane);
-            if (watch != null && !Lane.isIn(lane, awaited)) {
-                if (watch.last != null) {
-                    watch.isDue = true;
-                    due.add(lane);
-                } else if (!busy.contains(lane)) {
-                    forget(lane);
-                }
+        for (Iterator<Map.Entry<Long, Watch>> all = lanes.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Long, Watch> next = all.next();
+            long lane = next.getKey();
+            Watch watch = next.getValue();
+            watch.isDue |= Lane.isIn(lane, ended);
+            if (watch.isDue && watch.last != null) {
+                due.add(lane);
+            } else if (!Lane.isIn(lane, awaited) && !busy.contains(lane)) {
+                weight -= watch.weight;
+                all.remove();
             }
         }
         return due;
     }
 
-    Optional<StoredMessage> toRepeat(long lane) {
-        return Optional.ofNullable(lanes.get(lane)).filter(watch -> watch.isDue).map(watch -> watch.last);
+    /** Returns the message that the caller must now repeat, if there is one. */
+    Optional<StoredMessage> beginRepeat(long lane) {
+        Watch watch = lanes.get(lane);
+        if (watch == null || !watch.isDue || watch.last == null) {
+            return Optional.empty();
+        }
+        watch.isDue = false;
+        return Optional.of(watch.last);
     }
 
-    void forget(long lane) {
-        Watch watch = lanes.remove(lane);
+    void repeatFailed(long lane) {
+        Watch watch = lanes.get(lane);
         if (watch != null) {
-            weight -= watch.weight;
+            watch.isDue = true;
         }
     }
 
@@ -107,6 +120,10 @@ final class LatePublications {
     }
 
     private int awaitedSlots() {
-        return takeovers.stream().mapToInt(Takeover::slots).reduce(0, (one, other) -> one | other);
+        return slotsOf(takeovers.stream());
+    }
+
+    private static int slotsOf(Stream<Takeover> some) {
+        return some.mapToInt(Takeover::slots).reduce(0, (one, other) -> one | other);
     }
 }

@@ -201,7 +201,7 @@ public final class MessageRelay {
             for (MessageSource source : sources()) {
                 try {
                     wait = Math.min(wait, source.step());
-                } catch (Exception | OutOfMemoryError e) {
+                } catch (Exception | LinkageError | OutOfMemoryError e) {
                     warnings.warn("Messages cannot be read from or updated in the database; this is retried", e);
                     wait = Math.min(wait, PAUSE_AFTER_FAILURE.toNanos());
                 }

@@ -55,6 +55,13 @@ final class SlotLease {
         return others;
     }
 
+    /** Whether no member has slots to hand over, as of the last renewal. */
+    boolean isBalanced() {
+        int share = shareBeside(others);
+        return term.leaving() == 0
+                && others.live().stream().allMatch(member -> Integer.bitCount(member.slots()) <= share);
+    }
+
     /**
      * Extends the lease, and moves towards an equal share.
      *
@@ -73,7 +80,7 @@ final class SlotLease {
             return false;
         }
         Roster rest = roster.without(id).without(formerId);
-        int share = (Lane.SLOTS + rest.live().size()) / (rest.live().size() + 1);
+        int share = shareBeside(rest);
         int released = before.leaving() & ~busy;
         int kept = before.owned() & ~released;
         // The update can succeed without an answer, so the released slots are given up first.
@@ -111,6 +118,11 @@ final class SlotLease {
 
     private String newId() {
         return HexFormat.of().toHexDigits(random.nextLong());
+    }
+
+    private static int shareBeside(Roster others) {
+        int members = others.live().size() + 1;
+        return (Lane.SLOTS + members - 1) / members;
     }
 
     private static int lowest(int slots, int count) {

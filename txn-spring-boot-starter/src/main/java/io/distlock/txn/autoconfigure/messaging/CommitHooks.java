@@ -21,7 +21,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs actions as the last step before a database transaction commits. A synchronization cannot do that: Spring does not call one that is
+ * Runs actions as the last step before a transaction commits. A synchronization cannot do that: Spring does not call one that is
  * registered during the commit, and a message that waited for it would be lost. Thread-safe.
  */
 final class CommitHooks implements BeanPostProcessor {
@@ -37,13 +37,19 @@ final class CommitHooks implements BeanPostProcessor {
     private static final class Running {
 
         private final DefaultTransactionStatus status;
-        private final ConnectionHolder holder;
+
+        /** Null with JTA. */
+        private final @Nullable ConnectionHolder holder;
+
         private final Map<Object, Runnable> actions = new LinkedHashMap<>();
         private boolean isCommitting;
 
-        Running(DefaultTransactionStatus status, ConnectionHolder holder) {
+        Running(DefaultTransactionStatus status) {
             this.status = status;
-            this.holder = holder;
+            this.holder =
+                    status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc && jdbc.hasConnectionHolder()
+                            ? jdbc.getConnectionHolder()
+                            : null;
         }
 
         boolean add(Object key, Runnable action) {
@@ -78,13 +84,12 @@ final class CommitHooks implements BeanPostProcessor {
     boolean beforeInnermostCommit(Object key, Runnable action) {
         return transactions()
                 .findFirst()
-                .filter(transaction -> TransactionSynchronizationManager.getResourceMap().containsValue(transaction.holder))
                 .map(transaction -> transaction.add(key, action))
                 .orElse(false);
     }
 
     private Optional<Running> of(ConnectionHolder holder) {
-        return transactions().filter(transaction -> transaction.holder.equals(holder)).findFirst();
+        return transactions().filter(transaction -> holder.equals(transaction.holder)).findFirst();
     }
 
     private Stream<Running> transactions() {
@@ -97,15 +102,13 @@ final class CommitHooks implements BeanPostProcessor {
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
             if (failure == null
                     && execution instanceof DefaultTransactionStatus status
-                    && status.isNewTransaction()
-                    && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
-                    && jdbc.hasConnectionHolder()) {
+                    && status.isNewTransaction()) {
                 Deque<Running> transactions = running.get();
                 if (transactions == null) {
                     transactions = new ArrayDeque<>(2);
                     running.set(transactions);
                 }
-                transactions.push(new Running(status, jdbc.getConnectionHolder()));
+                transactions.push(new Running(status));
             }
         }
 

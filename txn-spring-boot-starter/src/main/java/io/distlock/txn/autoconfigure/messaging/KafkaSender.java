@@ -37,10 +37,13 @@ final class KafkaSender implements AutoCloseable {
 
     private static final long PAUSE_MIN_MILLIS = 5;
     private static final long PAUSE_MAX_MILLIS = 500;
+    private static final Duration REOPEN_DELAY = Duration.ofSeconds(1);
 
     private final ProducerFactory<?, ?> original;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Session session;
+    private @Nullable RuntimeException openFailure; // guarded by the lock
+    private long openFailureNanos; // guarded by the lock
 
     KafkaSender(ProducerFactory<?, ?> original) {
         this.original = original;
@@ -66,12 +69,26 @@ final class KafkaSender implements AutoCloseable {
             Session current = session;
             if (current == null || current.isClosed.get() || !config.equals(current.source)) {
                 close();
-                current = new Session(config);
+                current = open(config);
                 session = current;
             }
             return current;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Repeats a recent failure, such as an unknown host, because a backlog would otherwise create a producer for each record. */
+    private Session open(Map<String, Object> config) {
+        if (openFailure != null && System.nanoTime() - openFailureNanos < REOPEN_DELAY.toNanos()) {
+            throw openFailure;
+        }
+        try {
+            return new Session(config);
+        } catch (RuntimeException e) {
+            openFailure = e;
+            openFailureNanos = System.nanoTime();
+            throw e;
         }
     }
 
@@ -119,7 +136,7 @@ final class KafkaSender implements AutoCloseable {
         private final ProducerRecord<byte[], byte[]> record;
         private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-        /** Guarded by this. Whether the producer has taken the record, and has not failed it. */
+        /** Guarded by this. Whether the producer has taken the record. */
         private boolean isQueued;
 
         private boolean hasFailed;

@@ -21,7 +21,7 @@ final class MessageMetrics implements MeterBinder {
         Gauge.builder(
                         "distlock.transaction.messages.pending",
                         () -> outbox.getObject().backlog().size())
-                .description("Committed branches of this service whose messages are not delivered yet")
+                .description("Undelivered messages of this service; unordered ones count once per call")
                 .register(registry);
         TimeGauge.builder(
                         "distlock.transaction.messages.pending.age",

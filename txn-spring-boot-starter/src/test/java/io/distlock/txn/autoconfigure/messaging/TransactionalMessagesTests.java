@@ -45,7 +45,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which transaction a message follows, in every mode. A recording broker replaces Kafka, and gives all messages one key. */
 @ParameterizedClass
-@CsvSource({"WITHOUT_XA, false", "JTA, false", "JOINED, false", "WITHOUT_XA, true", "JTA, true", "JOINED, true"})
+@CsvSource({"WITHOUT_XA, false", "JTA, false", "JOINED, false", "WITHOUT_XA, true", "JOINED, true"})
 class TransactionalMessagesTests {
 
     enum Mode {

@@ -1,0 +1,458 @@
+package io.distlock.txn.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.simulation.Simulation;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionId;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The real {@link LaneSource} and {@link Dispatcher} on a simulated table and broker. A transaction locks its key, inserts a row, and
+ * commits or rolls back later, so rows become visible out of order. Each episode has traffic, one fault of an instance, and a quiet end.
+ */
+final class RelayScenario {
+
+    enum Bug {
+        NONE,
+        NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED,
+        LATE_PUBLICATION_IS_NOT_REPAIRED,
+        LATER_ROW_COMMITS_FIRST_AND_HIDES_AN_EARLIER_ONE,
+        UNDECIDED_ROW_IS_SKIPPED,
+        FOLLOWER_SURVIVES_A_FAILURE
+    }
+
+    private static final String LATE = "a former owner publishes late";
+    private static final String PAUSE_IN_STEP = "an instance pauses before a statement";
+    private static final String CRASH = "an instance crashes with messages in flight";
+    static final String[] SOMETIMES = {LATE, PAUSE_IN_STEP, CRASH};
+
+    private static final int TICK_MILLIS = 100;
+    private static final int TICKS_PER_SECOND = 1000 / TICK_MILLIS;
+    private static final int EPISODES = 3;
+    private static final BranchId BRANCH =
+            new BranchId(new TransactionId("0".repeat(16), "0".repeat(16), 1), "1", "messages");
+
+    private final Simulation simulation;
+    private final Bug bug;
+    private final RandomGenerator random;
+    private final NavigableMap<Long, StoredRow> table = new TreeMap<>();
+    private final NavigableMap<Long, List<Runnable>> planned = new TreeMap<>();
+    private final List<Key> keys = IntStream.range(0, 8).mapToObj(Key::new).toList();
+    private final List<Instance> instances = new ArrayList<>();
+    private final SharedRoster sharedRoster = new SharedRoster();
+    private long tick;
+    private long lastId;
+    private long trafficUntil;
+
+    private static final class Key {
+
+        private final int number;
+        private final List<Long> committed = new ArrayList<>();
+        private final Set<Long> arrived = new HashSet<>();
+        private long lastArrived;
+        private boolean isLocked;
+
+        Key(int number) {
+            this.number = number;
+        }
+    }
+
+    private static final class StoredRow {
+
+        private final long id;
+        private final long lane;
+        private final String content;
+        private boolean isVisible;
+        private boolean isHeld;
+        private boolean wasLoaded;
+        private int attempts;
+        private long retryTick;
+
+        StoredRow(long id, StoredMessage message) {
+            this.id = id;
+            this.lane = Lane.of(BRANCH, message);
+            this.content = MessageLines.write(message);
+        }
+    }
+
+    private static final class SharedRoster {
+
+        private long revision;
+        private String text = "";
+    }
+
+    RelayScenario(Simulation simulation, Bug bug) {
+        this.simulation = simulation;
+        this.bug = bug;
+        this.random = simulation.random();
+    }
+
+    void play() {
+        IntStream.range(0, 3).forEach(number -> instances.add(new Instance(number)));
+        for (int episode = 0; episode < EPISODES; episode++) {
+            trafficUntil = tick + random.nextInt(4 * TICKS_PER_SECOND, 16 * TICKS_PER_SECOND);
+            run(random.nextInt(2 * TICKS_PER_SECOND, 4 * TICKS_PER_SECOND));
+            disturb(random.nextInt(instances.size()));
+            settle();
+        }
+    }
+
+    private void disturb(int number) {
+        Instance instance = instances.get(number);
+        int kind = random.nextInt(4);
+        simulation.trace("tick {}: fault {} of instance {}", tick, kind, number);
+        switch (kind) {
+            case 0 -> instance.pause();
+            case 1 -> instance.pausesInStep = true;
+            case 2 -> {
+                if (!instance.producer.isEmpty()) {
+                    simulation.sometimes(CRASH);
+                }
+                instances.set(number, new Instance(number));
+            }
+            default -> {
+                instance.abort();
+                instance.close();
+                instances.set(number, new Instance(number));
+            }
+        }
+    }
+
+    /** Runs until the table has been empty, and nothing has been in flight, for long enough that all repairs are due. */
+    private void settle() {
+        for (int quiet = 0, left = 300 * TICKS_PER_SECOND; quiet < 5 * TICKS_PER_SECOND; left--) {
+            assertThat(left).as("ticks left to deliver rows %s", table.keySet()).isPositive();
+            run(1);
+            boolean isQuiet = tick > trafficUntil
+                    && table.isEmpty()
+                    && instances.stream().allMatch(instance -> instance.producer.isEmpty());
+            quiet = isQuiet ? quiet + 1 : 0;
+        }
+        instances.forEach(instance -> instance.pausesInStep = false);
+        for (Key key : keys) {
+            assertThat(key.arrived).as("messages of key %d", key.number).containsAll(key.committed);
+            if (!key.committed.isEmpty()) {
+                assertThat(key.lastArrived)
+                        .as("key %d ends with", key.number)
+                        .isEqualTo(key.committed.get(key.committed.size() - 1));
+            }
+        }
+    }
+
+    private void run(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            tick++;
+            Stream.ofNullable(planned.remove(tick)).flatMap(List::stream).forEach(Runnable::run);
+            Key key = keys.get(random.nextInt(keys.size()));
+            if (tick < trafficUntil && !key.isLocked) {
+                begin(key);
+            }
+            List.copyOf(instances).forEach(Instance::tick);
+        }
+    }
+
+    private void begin(Key key) {
+        long id = ++lastId;
+        StoredRow row = new StoredRow(
+                id, new StoredMessage("" + id, "test", "t", "topic" + key.number % 2, Map.of("key", "" + key.number)));
+        table.put(id, row);
+        key.isLocked = true;
+        boolean commits = random.nextInt(8) > 0;
+        row.isHeld = random.nextBoolean();
+        row.isVisible = row.isHeld;
+        Runnable complete = () -> {
+            row.isVisible = true;
+            row.isHeld = false;
+            if (commits) {
+                instances.get(random.nextInt(instances.size())).source.committed(List.of(row.lane));
+            } else {
+                table.remove(id);
+            }
+        };
+        later(4, () -> {
+            key.isLocked = false;
+            if (commits) {
+                key.committed.add(id);
+            }
+            if (row.isHeld) { // another branch has released the lock before phase two reaches this one
+                later(10, complete);
+            } else {
+                complete.run();
+            }
+        });
+    }
+
+    private void later(int ticksMax, Runnable task) {
+        planned.computeIfAbsent(tick + 1 + random.nextInt(ticksMax), unused -> new ArrayList<>())
+                .add(task);
+    }
+
+    private void arrive(StoredMessage message, int from) {
+        Key key = keys.get(Integer.parseInt(message.key().orElseThrow()));
+        long id = Long.parseLong(message.id());
+        simulation.trace("tick {}: message {} of key {} arrives from {}", tick, id, key.number, from);
+        assertThat(key.committed).as("committed messages").contains(id);
+        assertThat(key.committed.subList(0, key.committed.indexOf(id)))
+                .as("message %d overtakes", id)
+                .allMatch(key.arrived::contains);
+        if (id < key.lastArrived && !table.containsKey(id)) {
+            simulation.sometimes(LATE);
+        }
+        key.arrived.add(id);
+        key.lastArrived = id;
+    }
+
+    private final class Instance implements MessageSender, MessageStore {
+
+        private final int number;
+        private final Queue<Sent> producer = new ArrayDeque<>();
+        private final SharedRoster roster;
+        private final Dispatcher dispatcher;
+        private final LaneSource source;
+        private boolean isPaused;
+        private boolean pausesInStep;
+        private long position;
+
+        Instance(int number) {
+            this.number = number;
+            this.roster =
+                    bug == Bug.NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED ? new SharedRoster() : sharedRoster;
+            RelayWarnings warnings = new RelayWarnings(this::nanos);
+            this.dispatcher = new Dispatcher(this, Runnable::run, () -> {}, warnings);
+            this.source = new LaneSource(
+                    this,
+                    new RelayContext(dispatcher, this, Duration.ofSeconds(1), () -> {}, warnings, this::nanos),
+                    simulation.newRandom());
+        }
+
+        /** After a pause, the producer's thread runs before anything can abort it. */
+        void tick() {
+            if (isPaused) {
+                return;
+            }
+            for (int i = random.nextInt(3); i > 0 && !producer.isEmpty(); i--) {
+                producer.remove().transmit();
+            }
+            dispatcher.run();
+            try {
+                var unused = source.step();
+            } catch (SQLException e) {
+                simulation.trace("tick {}: a statement of {} fails", tick, number);
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        void pause() {
+            isPaused = true;
+            run(random.nextInt(3 * TICKS_PER_SECOND, 20 * TICKS_PER_SECOND));
+            isPaused = false;
+        }
+
+        void close() {
+            try {
+                source.close();
+            } catch (Exception e) {
+                simulation.trace("tick {}: instance {} stops without the database", tick, number);
+            }
+        }
+
+        @Override
+        public void send(StoredMessage message) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<Publication> start(StoredMessage message) {
+            Sent sent = new Sent(message);
+            producer.add(sent);
+            return Optional.of(sent);
+        }
+
+        @Override
+        public void abort() {
+            producer.forEach(sent -> sent.result.completeExceptionally(new CancellationException()));
+            producer.clear();
+        }
+
+        @Override
+        public List<Sighting> scan(long afterLane, int limit) throws SQLException {
+            statement();
+            return visible()
+                    .filter(row -> row.lane > afterLane)
+                    .limit(limit)
+                    .map(row -> new Sighting(row.lane, state(row) == State.READY))
+                    .toList();
+        }
+
+        @Override
+        public List<Row> rows(Collection<Long> lanes, int limit) throws SQLException {
+            statement();
+            List<StoredRow> rows = visible()
+                    .filter(row -> lanes.contains(row.lane))
+                    .filter(row -> bug != Bug.UNDECIDED_ROW_IS_SKIPPED || !row.isHeld)
+                    .filter(row -> bug != Bug.LATER_ROW_COMMITS_FIRST_AND_HIDES_AN_EARLIER_ONE
+                            || row.wasLoaded
+                            || row.id > position)
+                    .limit(limit)
+                    .toList();
+            for (StoredRow row : rows) {
+                row.wasLoaded = true;
+                position = Math.max(position, row.id);
+            }
+            List<Row> read = rows.stream()
+                    .map(row -> new Row(
+                            row.id, row.lane, state(row), row.attempts, length(row), row.id % 5 == 0 ? null : row.content))
+                    .toList();
+            statement();
+            return read;
+        }
+
+        @Override
+        public Map<Long, String> contents(Collection<Long> ids) throws SQLException {
+            statement();
+            return visible()
+                    .filter(row -> ids.contains(row.id))
+                    .collect(Collectors.toMap(row -> row.id, row -> row.content));
+        }
+
+        @Override
+        public OptionalLong lastId() throws SQLException {
+            statement();
+            return bug == Bug.LATE_PUBLICATION_IS_NOT_REPAIRED
+                    ? OptionalLong.empty()
+                    : visible().mapToLong(row -> row.id).max();
+        }
+
+        @Override
+        public void delete(List<Long> ids, String member) throws SQLException {
+            statement();
+            if (roster.text.contains(Roster.evidenceOf(member))) {
+                ids.forEach(table::remove);
+            }
+            statement();
+        }
+
+        @Override
+        public void postpone(List<Failure> failures) throws SQLException {
+            statement();
+            for (Failure failure : failures) {
+                StoredRow row = table.get(failure.id());
+                if (row != null) {
+                    row.attempts++;
+                    row.retryTick = tick + failure.delay().toMillis() / TICK_MILLIS;
+                }
+            }
+        }
+
+        @Override
+        public StoredRoster roster() throws SQLException {
+            statement();
+            return new StoredRoster(roster.revision, roster.text, tick * TICK_MILLIS);
+        }
+
+        @Override
+        public boolean replaceRoster(long revision, String text) throws SQLException {
+            statement();
+            boolean isCurrent = roster.revision == revision;
+            if (isCurrent) {
+                roster.revision++;
+                roster.text = text;
+            }
+            statement();
+            return isCurrent;
+        }
+
+        /** Called before a statement, and after one whose answer can be late or lost. */
+        private void statement() throws SQLException {
+            if (pausesInStep && random.nextInt(10) == 0) {
+                pausesInStep = false;
+                simulation.sometimes(PAUSE_IN_STEP);
+                pause();
+            }
+            if (tick < trafficUntil && random.nextInt(100) == 0) {
+                throw new SQLException("The connection is broken");
+            }
+        }
+
+        /** Some rows are heavy, so that a lane does not always fit in the window. */
+        private int length(StoredRow row) {
+            return row.id % 5 == 0 ? 1_000_000 : row.content.length();
+        }
+
+        private Stream<StoredRow> visible() {
+            return table.values().stream().filter(row -> row.isVisible).sorted(Comparator.comparingLong(row -> row.lane));
+        }
+
+        private State state(StoredRow row) {
+            if (row.isHeld) {
+                return State.HELD;
+            }
+            return row.retryTick > tick ? State.POSTPONED : State.READY;
+        }
+
+        private long nanos() {
+            return Duration.ofMillis(tick * TICK_MILLIS).toNanos();
+        }
+
+        private final class Sent implements Publication {
+
+            private final StoredMessage message;
+            private final CompletableFuture<Void> result = new CompletableFuture<>();
+            private boolean isFollowed;
+
+            Sent(StoredMessage message) {
+                this.message = message;
+            }
+
+            @Override
+            public CompletionStage<Void> result() {
+                return result;
+            }
+
+            @Override
+            public Optional<Publication> follow(StoredMessage next) {
+                isFollowed = !result.isCompletedExceptionally();
+                return isFollowed ? start(next) : Optional.empty();
+            }
+
+            /** A failed message may have arrived. */
+            void transmit() {
+                boolean fails = tick < trafficUntil && random.nextInt(12) == 0;
+                if (!fails || random.nextBoolean()) {
+                    arrive(message, number);
+                }
+                if (!fails) {
+                    result.complete(null);
+                    return;
+                }
+                result.completeExceptionally(new IllegalStateException("No acknowledgement"));
+                if (isFollowed && bug != Bug.FOLLOWER_SURVIVES_A_FAILURE) {
+                    abort();
+                }
+            }
+        }
+    }
+}
