@@ -1,6 +1,5 @@
 package io.distlock.documentation.snippet;
 
-import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -18,7 +17,6 @@ class Checkout {
         this.messages = messages;
     }
 
-    @DistributedTransaction
     @Transactional
     public void order(String sku, int pieces) {
         jdbc.update("INSERT INTO orders (sku, pieces) VALUES (?, ?)", sku, pieces);
