@@ -102,6 +102,8 @@ class BrokerSerializationTests {
         assertRejected(
                 KafkaMessage.of("orders", new Placed(7)).withTemplate("small"), "StringSerializer cannot", "Placed");
         assertRejected(KafkaMessage.of("orders", "x".repeat(1000)).withTemplate("small"), "max.request.size is 1000");
+        kafka("plain", Map.of());
+        assertRejected(KafkaMessage.of("orders", "x".repeat(800_000)).withTemplate("plain"), "too large: it has 8000");
         assertRejected(KafkaMessage.of("orders", "x").withTemplate("partitioned"), "withPartition()");
         assertThatIllegalArgumentException().isThrownBy(() -> KafkaMessage.of("my orders", "x"));
     }
@@ -114,6 +116,7 @@ class BrokerSerializationTests {
 
         assertRejected(plain.withTemplate("routing"), "routing connection factory");
         assertRejected(RabbitMessage.of("shop", "placed", new Placed(7)).withTemplate("plain"), "Serializable");
+        assertRejected(RabbitMessage.of("shop", "placed", new byte[800_000]).withTemplate("plain"), "it has 800000 bytes");
         assertRejected(plain.withHeader("big", "x".repeat(140_000)), "its headers have");
         assertRejected(plain.withHeader("n".repeat(300), "x"), "too long");
         assertThatIllegalArgumentException().isThrownBy(() -> RabbitMessage.of("shop", "é".repeat(128), "x"));
