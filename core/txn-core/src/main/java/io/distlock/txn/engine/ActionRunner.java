@@ -48,16 +48,18 @@ final class ActionRunner {
     private final CoordinatorProtocol protocol;
     private final EngineSetup setup;
     private final CollectQueue collected;
+    private final WarningLimit warnings;
     private final RetryPause pause;
     private final PhaseClock phases;
     private volatile int recordSizeBytes;
 
-    ActionRunner(EngineTransaction transaction, EngineSetup setup, CollectQueue collected) {
+    ActionRunner(EngineTransaction transaction, EngineSetup setup, CollectQueue collected, WarningLimit warnings) {
         this.transaction = transaction;
         this.id = transaction.id();
         this.protocol = transaction.protocol();
         this.setup = setup;
         this.collected = collected;
+        this.warnings = warnings;
         this.pause = setup.retryPause();
         this.phases =
                 new PhaseClock(transaction, setup.listener(), setup.runtime().nanoTime());
@@ -296,14 +298,13 @@ final class ActionRunner {
                 });
     }
 
-    private static void warnIfItGoesOn(BranchId branch, Decision decision, int attempt, @Nullable Throwable failure) {
+    private void warnIfItGoesOn(BranchId branch, Decision decision, int attempt, @Nullable Throwable failure) {
         if (failure != null && RetryPause.isWorthAWarning(attempt)) {
-            log.warn(
-                    "Branch {} has not acknowledged {} after {} attempts. The command will be retried, and the branch may keep its locks until then: {}",
-                    branch,
-                    decision,
-                    attempt,
-                    Printable.of(failure));
+            warnings.warn(
+                    log,
+                    branch.participant(),
+                    "Branch %s has not acknowledged %s after %d attempts. The command will be retried, and the branch may keep its locks until then: %s"
+                            .formatted(branch, decision, attempt, Printable.of(failure)));
         }
     }
 

@@ -44,6 +44,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final CoordinatorProtocol protocol;
     private final ActionRunner runner;
     private final CallerThread caller;
+    private final WarningLimit warnings;
     private final long begunNanos;
     private final Instant since;
     private final DatabaseWrites writes = new DatabaseWrites(this);
@@ -58,14 +59,20 @@ final class EngineTransaction implements AdoptingTransaction {
     private volatile Executor localThread = Runnable::run;
     private @Nullable LocalBranch local; // guarded by the protocol
 
-    EngineTransaction(TransactionId id, TransactionOptions options, EngineSetup setup, CollectQueue collected) {
+    EngineTransaction(
+            TransactionId id,
+            TransactionOptions options,
+            EngineSetup setup,
+            CollectQueue collected,
+            CompletionWarnings warnings) {
         this.id = id;
         this.options = options;
         this.setup = setup;
         this.protocol = new CoordinatorProtocol(
                 id, options.rollbackOnBranchFailure(), setup.options().rollbackAttemptsMax());
         this.caller = new CallerThread(setup.runtime().nanoTime());
-        this.runner = new ActionRunner(this, setup, collected);
+        this.runner = new ActionRunner(this, setup, collected, warnings.retries());
+        this.warnings = warnings.returns();
         this.begunNanos = setup.runtime().nanoTime().getAsLong();
         this.since = setup.runtime().wallClock().instant();
     }
@@ -387,19 +394,21 @@ final class EngineTransaction implements AdoptingTransaction {
             unfinished = protocol.unfinishedReports();
         }
         if (!unfinished.isEmpty()) {
-            log.warn(
-                    "Transaction '{}' ({}) returns to its caller, although {} of its branches have not acknowledged the decision after {}. The"
-                            + " command is retried until they do: {}",
-                    options.name(),
-                    id,
-                    unfinished.size(),
-                    setup.options().completionPatience(),
-                    unfinished.stream()
-                            .map(branch -> "%s (%s)"
-                                    .formatted(
-                                            branch.branch(),
-                                            branch.lastFailure().orElse("no response yet")))
-                            .toList());
+            List<String> causes = unfinished.stream()
+                    .map(branch -> "%s (%s)"
+                            .formatted(branch.branch(), branch.lastFailure().orElse("no response yet")))
+                    .toList();
+            warnings.warn(
+                    log,
+                    unfinished.get(0).branch().participant(),
+                    ("Transaction '%s' (%s) returns to its caller, although %d of its branches have not acknowledged the decision after"
+                                    + " %s. The command is retried until they do: %s")
+                            .formatted(
+                                    options.name(),
+                                    id,
+                                    unfinished.size(),
+                                    setup.options().completionPatience(),
+                                    causes));
         }
     }
 

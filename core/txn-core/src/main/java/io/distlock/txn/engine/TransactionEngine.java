@@ -33,6 +33,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
 
     private final EngineSetup setup;
     private final CollectQueue collected;
+    private final CompletionWarnings warnings;
     private final Map<TransactionId, EngineTransaction> open = new ConcurrentHashMap<>();
     // Open transactions that only roll back unanswered calls do not count, so that one unavailable service cannot
     // make the engine reject all transactions. Their attempts are limited.
@@ -45,6 +46,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     public TransactionEngine(EngineSetup setup) {
         this.setup = setup;
         this.collected = new CollectQueue(setup.log(), setup.runtime().timer());
+        this.warnings = new CompletionWarnings(setup.runtime().nanoTime());
     }
 
     @Override
@@ -77,7 +79,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
 
     private EngineTransaction begin(Incarnation incarnation, TransactionOptions options) {
         TransactionId id = new TransactionId(incarnation.log(), incarnation.id(), sequence.incrementAndGet());
-        EngineTransaction transaction = new EngineTransaction(id, options, setup, collected);
+        EngineTransaction transaction = new EngineTransaction(id, options, setup, collected, warnings);
         open.put(id, transaction);
         unsettled.incrementAndGet();
         transaction.whenSettled(unsettled::decrementAndGet);

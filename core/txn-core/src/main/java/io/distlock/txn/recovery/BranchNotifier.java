@@ -7,6 +7,7 @@ import io.distlock.txn.Printable;
 import io.distlock.txn.engine.EngineSetup;
 import io.distlock.txn.engine.ProtocolProbe.Point;
 import io.distlock.txn.engine.RetryPause;
+import io.distlock.txn.engine.WarningLimit;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.HeuristicException;
@@ -28,6 +29,7 @@ final class BranchNotifier {
 
     private final EngineSetup setup;
     private final FailingBranches failures;
+    private final WarningLimit warnings;
     private final BiFunction<Heuristic, DecisionRecord, CompletionStage<Void>> notes;
 
     BranchNotifier(EngineSetup setup, FailingBranches failures) {
@@ -42,6 +44,7 @@ final class BranchNotifier {
         this.notes = notes;
         this.setup = setup;
         this.failures = failures;
+        this.warnings = new WarningLimit(setup.runtime().nanoTime());
     }
 
     /** Whether all branches of the decision can be reached from here. */
@@ -96,13 +99,12 @@ final class BranchNotifier {
         log.debug("Branch {} did not acknowledge {}; recovery will retry", branch, decision, failure);
         int count = failures.failed(branch, failure);
         if (RetryPause.isWorthAWarning(count)) {
-            log.warn(
-                    "Branch {} has not acknowledged {} after {} attempts of recovery. Recovery keeps retrying, and the branch may keep its locks"
-                            + " until then: {}",
-                    branch,
-                    decision,
-                    count,
-                    Printable.of(failure));
+            warnings.warn(
+                    log,
+                    branch.participant(),
+                    ("Branch %s has not acknowledged %s after %d attempts of recovery. Recovery keeps retrying, and the branch may keep"
+                                    + " its locks until then: %s")
+                            .formatted(branch, decision, count, Printable.of(failure)));
         }
     }
 
