@@ -1,7 +1,7 @@
 /**
- * Distributed transactions in the tests of Spring Boot applications.
+ * Distributed transactions and transactional messages in the tests of Spring Boot applications.
  *
- * <p>API: {@link AutoConfigureTestTransactions}; the rest may change.
+ * <p>API: {@link AutoConfigureTestTransactions}, {@link RecordMessages}, {@link RecordedMessages}; the rest may change.
  */
 @NullMarked
 package io.distlock.txn.test;
