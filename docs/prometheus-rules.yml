@@ -60,6 +60,18 @@ groups:
             The data of its participants is inconsistent. GET /actuator/transactions names the branch. Repair the data, then
             resolve the transaction with a POST of the decided outcome.
 
+      # All instances of a service report the same table, so this is one alert per job. The threshold is above the time
+      # that a takeover after a crash needs. The range covers a restart, after which the gauge is briefly zero.
+      - alert: DistlockMessagesUndelivered
+        expr: max without (instance) (max_over_time(distlock_transaction_messages_pending_age_seconds[2m])) > 30
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A committed message of {{ $labels.job }} has been undelivered for {{ $value | humanizeDuration }}'
+          description: >-
+            The broker is unavailable or rejects the message. GET /actuator/transactions shows the last error. Messages
+            stay in the database, and are delivered once the cause is fixed.
+
       - alert: DistlockConsensusUnknown
         expr: increase(distlock_consensus_unknowns_total[10m]) > 0
         labels:

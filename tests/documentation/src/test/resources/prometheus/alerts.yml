@@ -109,6 +109,33 @@ tests:
       - expr: count(ALERTS{alertname="DistlockHeuristicOutcome", alertstate="firing"})
         eval_time: 28h
 
+  - name: a message outage is one alert for a service, outlasts a restart and ends, and a takeover is no alert
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_messages_pending_age_seconds{job="order", instance="a"}
+        values: 0 15 30 45 60 stale _ 0 120 0x20
+      - series: distlock_transaction_messages_pending_age_seconds{job="order", instance="b"}
+        values: 0 14 29 44 stale
+      - series: distlock_transaction_messages_pending_age_seconds{job="stock", instance="c"}
+        values: 0 5 20 0x20
+    alert_rule_test:
+      - alertname: DistlockMessagesUndelivered
+        eval_time: 30s
+      - alertname: DistlockMessagesUndelivered
+        eval_time: 60s
+        exp_alerts: &undelivered
+          - exp_labels: {severity: critical, job: order}
+            exp_annotations:
+              summary: A committed message of order has been undelivered for 1m 0s
+              description: >-
+                The broker is unavailable or rejects the message. GET /actuator/transactions shows the last error. Messages
+                stay in the database, and are delivered once the cause is fixed.
+      - alertname: DistlockMessagesUndelivered
+        eval_time: 90s
+        exp_alerts: *undelivered
+      - alertname: DistlockMessagesUndelivered
+        eval_time: 5m
+
   - name: consensus
     interval: 1m
     input_series:

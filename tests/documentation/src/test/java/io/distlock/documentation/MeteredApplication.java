@@ -22,6 +22,7 @@ import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.HeuristicOutcomeException;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.messaging.DiscardingBroker;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -43,6 +44,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** An application with all starters, to which everything happens that is worth an alert; in memory. */
 final class MeteredApplication {
@@ -62,6 +64,7 @@ final class MeteredApplication {
                         "distlock.store=memory",
                         "distlock.txn.log.type=memory",
                         "distlock.txn.log.memory.allowed=true",
+                        "distlock.txn.messages.enabled=true",
                         "distlock.consensus.nodes.a.url=memory://a",
                         "distlock.consensus.nodes.b.url=memory://b",
                         "distlock.consensus.nodes.c.url=memory://c",
@@ -124,6 +127,7 @@ final class MeteredApplication {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
+    @Import(DiscardingBroker.class)
     static class Application {
 
         @Bean
