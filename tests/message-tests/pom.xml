@@ -14,6 +14,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.messages</automatic.module.name>
+    <spring-cloud-stream.version>5.1.0</spring-cloud-stream.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
   </properties>
 
@@ -54,6 +55,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka-test</artifactId>
       <scope>test</scope>
@@ -91,6 +97,12 @@
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-events-api</artifactId>
       <version>${spring-modulith.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-stream-binder-kafka</artifactId>
+      <version>${spring-cloud-stream.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

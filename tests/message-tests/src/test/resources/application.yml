@@ -5,6 +5,14 @@ spring:
     maximum-pool-size: 60
     minimum-idle: 1
   autoconfigure.exclude: ${shop.excluded:org.springframework.modulith.events.config.EventPublicationAutoConfiguration,org.springframework.modulith.events.jdbc.JdbcEventPublicationAutoConfiguration}
+  kafka: # Spring Cloud Stream is on the class path, and changes the defaults
+    producer:
+      key-serializer: org.apache.kafka.common.serialization.StringSerializer
+      value-serializer: org.apache.kafka.common.serialization.StringSerializer
+    consumer:
+      key-deserializer: org.apache.kafka.common.serialization.StringDeserializer
+      value-deserializer: org.apache.kafka.common.serialization.StringDeserializer
+shop.excluded-packages: org.springframework.cloud, org.springframework.boot.integration
 logging.level:
   root: warn
   kafka: "off"

@@ -31,6 +31,12 @@ final class Deployment implements AutoCloseable {
         }
     }
 
+    /** Creates a database for another application, and returns its URL. */
+    String createDatabase(String name) {
+        server.createDatabase(name);
+        return server.jdbcUrl(name);
+    }
+
     JdbcClient database(String service) {
         return JdbcClient.create(DatabaseUrl.dataSource(server.jdbcUrl(service + "_db")));
     }

@@ -1,6 +1,7 @@
 package io.distlock.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
@@ -14,9 +15,21 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.stream.function.StreamBridge;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
 import org.springframework.transaction.support.TransactionTemplate;
 
 class KafkaMessagesIT extends MessagesContract<TestKafka> {
+
+    private static final StreamShop.Order TEA = new StreamShop.Order("tea", 3);
+    private static final String TEA_AS_JSON = "{\"sku\":\"tea\",\"pieces\":3}";
+    private static final String ENCODED_TWICE = "Spring Cloud Stream's Kafka binder inherits";
 
     @Override
     TestKafka startBroker() {
@@ -66,5 +79,57 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
     private void send(List<KafkaMessage> messages) {
         order.getBean(TransactionTemplate.class)
                 .executeWithoutResult(status -> messages.forEach(order.getBean(TransactionalMessages.class)::send));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void separateTemplateLeavesCloudStreamBindingsIntact(CapturedOutput output) {
+        broker.declare("streamed");
+        try (ConfigurableApplicationContext context = streamShop("recipe").run()) {
+            StreamShop shop = context.getBean(StreamShop.class);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> shop.sendWithDefaultTemplate(TEA))
+                    .withMessageContainingAll("Spring Cloud Stream", "withTemplate()")
+                    .withMessageNotContaining("Set spring.kafka.producer");
+
+            shop.sendWithOwnTemplate(TEA);
+            context.getBean(StreamBridge.class).send("streamed", TEA);
+
+            awaitBodies("streamed", TEA_AS_JSON, 2);
+            assertThat(output).doesNotContain(ENCODED_TWICE);
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void jsonSerializerThatCloudStreamInheritsIsReported(CapturedOutput output) {
+        broker.declare("encoded");
+        try (ConfigurableApplicationContext context = streamShop("inherited")
+                .run("--spring.kafka.producer.value-serializer=" + JacksonJsonSerializer.class.getName())) {
+            context.getBean(StreamBridge.class).send("encoded", TEA);
+
+            awaitBodies("encoded", "\"eyJza3UiOiJ0ZWEiLCJwaWVjZXMiOjN9\"", 1);
+            assertThat(output).containsOnlyOnce(ENCODED_TWICE);
+        }
+    }
+
+    private void awaitBodies(String topic, String body, int count) {
+        await().atMost(TestTimeout.LIMIT).until(() -> broker.received(topic).size() >= count);
+        assertThat(broker.received(topic)).extracting(TestBroker.Received::body).containsOnly(body);
+    }
+
+    /** Does not read application.yml, which turns the binder off. */
+    private SpringApplicationBuilder streamShop(String database) {
+        return new SpringApplicationBuilder(StreamShop.class)
+                .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.config.name=none",
+                        "spring.main.banner-mode=off",
+                        "shop.excluded-packages=org.springframework.modulith",
+                        "spring.datasource.url=" + deployment.createDatabase(database),
+                        "spring.datasource.username=postgres",
+                        "spring.kafka.bootstrap-servers=127.0.0.1:" + broker.port(),
+                        "distlock.initialize-schema=always",
+                        "distlock.txn.messages.enabled=true");
     }
 }

@@ -86,6 +86,46 @@ class RabbitMessagesIT extends MessagesContract<TestRabbit> {
                 .contains("first", "second"));
     }
 
+    /** An exchange without bindings stands in for the delayed message plugin: both return a mandatory message, and then confirm it. */
+    @Test
+    void returnOfADelayedMessageIsNoFailure() {
+        broker.admin().declareExchange(new FanoutExchange("later"));
+        RabbitMessage message = RabbitMessage.of("later", "close", "unpaid");
+
+        send(message.withHeader("x-delay", 500));
+        send(message.withHeader("x-delay", "500"));
+        send(message.withHeader("x-delay", 500L));
+
+        deployment.awaitQuiet();
+    }
+
+    @Test
+    void unroutableMessageWithoutAnEffectiveDelayIsRetried() {
+        FanoutExchange exchange = new FanoutExchange("undelayed");
+        broker.admin().declareExchange(exchange);
+
+        send(RabbitMessage.of("undelayed", "zero", "a").withHeader("x-delay", 0));
+        send(RabbitMessage.of("", "unbound", "b").withHeader("x-delay", 500));
+
+        awaitUndelivered("undelayed");
+        awaitUndelivered("unbound");
+        broker.declare("unbound");
+        broker.admin().declareBinding(BindingBuilder.bind(new Queue("unbound")).to(exchange));
+        deployment.awaitQuiet();
+        assertThat(broker.received("unbound"))
+                .extracting(TestBroker.Received::body)
+                .containsOnly("a", "b");
+    }
+
+    @Test
+    void messageThatIsNotMandatoryNeedsNoQueue() {
+        broker.admin().declareExchange(new FanoutExchange("optional"));
+
+        send(RabbitMessage.of("optional", "any", "a").withMandatory(false).withHeader("tenant", "a"));
+
+        deployment.awaitQuiet();
+    }
+
     private String send(RabbitMessage message) {
         return Objects.requireNonNull(order.getBean(TransactionTemplate.class)
                 .execute(status -> order.getBean(TransactionalMessages.class).send(message)));

@@ -8,15 +8,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A RabbitMQ message. It is published as mandatory, and retried until a queue accepts it.
+ * A RabbitMQ message. By default, it is published as mandatory, and retried until a queue accepts it.
  *
  * @param exchange empty for the default exchange
  * @param payload goes through the template's message converter, unless it is a Spring AMQP {@code Message}, which can also set properties
  *     such as the priority
  * @param template the name of a {@code RabbitTemplate} bean; null for the only or primary one
+ * @param mandatory whether an unroutable message is retried instead of dropped. Ignored for a message with a positive {@code x-delay}
+ *     header to a custom exchange, because a delayed exchange reports all such messages as unroutable
  */
 public record RabbitMessage(
-        String exchange, String routingKey, Object payload, Map<String, Object> headers, @Nullable String template)
+        String exchange,
+        String routingKey,
+        Object payload,
+        Map<String, Object> headers,
+        @Nullable String template,
+        boolean mandatory)
         implements OutgoingMessage {
 
     /** AMQP's short string. */
@@ -29,6 +36,16 @@ public record RabbitMessage(
         headers = Map.copyOf(headers);
     }
 
+    /** Creates a mandatory message. */
+    public RabbitMessage(
+            String exchange,
+            String routingKey,
+            Object payload,
+            Map<String, Object> headers,
+            @Nullable String template) {
+        this(exchange, routingKey, payload, headers, template, true);
+    }
+
     public static RabbitMessage of(String exchange, String routingKey, Object payload) {
         return new RabbitMessage(exchange, routingKey, payload, Map.of(), null);
     }
@@ -36,11 +53,16 @@ public record RabbitMessage(
     public RabbitMessage withHeader(String name, Object value) {
         Map<String, Object> extended = new LinkedHashMap<>(headers);
         extended.put(name, Objects.requireNonNull(value, () -> "Header '%s' is null".formatted(name)));
-        return new RabbitMessage(exchange, routingKey, payload, extended, template);
+        return new RabbitMessage(exchange, routingKey, payload, extended, template, mandatory);
     }
 
     public RabbitMessage withTemplate(String beanName) {
-        return new RabbitMessage(exchange, routingKey, payload, headers, beanName);
+        return new RabbitMessage(exchange, routingKey, payload, headers, beanName, mandatory);
+    }
+
+    /** With {@code false}, the message counts as delivered even if no queue is bound for it, as suits events without subscribers. */
+    public RabbitMessage withMandatory(boolean value) {
+        return new RabbitMessage(exchange, routingKey, payload, headers, template, value);
     }
 
     private static void requireShort(String what, String name) {

@@ -95,7 +95,8 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     private static ProducerRecord<Object, Object> record(
             KafkaTemplate<?, ?> template, KafkaMessage message, String id, Map<String, String> context) {
         ProducerRecord<?, ?> source = message.value() instanceof Message<?> spring
-                ? template.getMessageConverter().fromMessage(spring, message.topic())
+                ? Templates.required(template.getMessageConverter(), "The KafkaTemplate has no message converter")
+                        .fromMessage(spring, message.topic())
                 : new ProducerRecord<>(message.topic(), message.value());
         Headers headers = new RecordHeaders(source.headers().toArray());
         context.forEach((header, value) -> set(headers, header, value));
@@ -118,9 +119,10 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     }
 
     private static ProducerFactory<?, ?> factoryOf(KafkaTemplate<?, ?> template, String topic) {
-        return template instanceof RoutingKafkaTemplate routing
+        ProducerFactory<?, ?> factory = template instanceof RoutingKafkaTemplate routing
                 ? routing.getProducerFactory(topic)
                 : template.getProducerFactory();
+        return Templates.required(factory, "The KafkaTemplate has no producer factory");
     }
 
     /** The template has a setter for it, but no getter. */

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -69,14 +68,18 @@ final class KafkaSerializers implements AutoCloseable {
         closers.forEach(Runnable::run);
     }
 
-    private static byte @Nullable [] serialize(
+    private byte @Nullable [] serialize(
             Serializer<Object> serializer, ProducerRecord<Object, Object> record, @Nullable Object data) {
         try {
             return serializer.serialize(record.topic(), record.headers(), data);
         } catch (ClassCastException e) {
+            String remedy = CloudStreamBinder.isPresent(classLoader)
+                    ? CloudStreamBinder.REMEDY
+                    : "Set spring.kafka.producer.key-serializer or value-serializer, or name another template";
             throw new IllegalArgumentException(
-                    "%s cannot serialize a %s. Set spring.kafka.producer.key-serializer or value-serializer, or name another template"
-                            .formatted(serializer.getClass().getSimpleName(), ClassUtils.getDescriptiveType(data)),
+                    "%s cannot serialize a %s. %s"
+                            .formatted(
+                                    serializer.getClass().getSimpleName(), ClassUtils.getDescriptiveType(data), remedy),
                     e);
         }
     }
@@ -119,7 +122,7 @@ final class KafkaSerializers implements AutoCloseable {
         if (given != null) {
             return (Serializer<Object>) given;
         }
-        Object type = Objects.requireNonNull(config.get(property), () -> "The producer factory has no " + property);
+        Object type = Templates.required(config.get(property), "The producer factory has no " + property);
         Serializer<Object> serializer = (Serializer<Object>) instantiate(type);
         serializer.configure(config, isKey);
         closers.add(serializer::close);

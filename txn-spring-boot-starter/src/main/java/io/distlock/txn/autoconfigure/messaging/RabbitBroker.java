@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable {
 
     private static final String BODY = "body";
+
+    /** Stored only if false. Released versions ignore it. */
+    private static final String MANDATORY = "mandatory";
 
     /** In AMQP's wire format, which keeps the types of header values. */
     private static final String PROPERTIES = "properties";
@@ -59,7 +63,9 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     public StoredMessage serialize(RabbitMessage message, String id, Map<String, String> context) {
         String name = templates.nameOf(message.template());
         RabbitTemplate template = templates.get(name);
-        if (template.getConnectionFactory() instanceof RoutingConnectionFactory) {
+        ConnectionFactory connections =
+                Templates.required(template.getConnectionFactory(), "The RabbitTemplate has no connection factory");
+        if (connections instanceof RoutingConnectionFactory) {
             throw new IllegalArgumentException(
                     ("RabbitTemplate '%s' has a routing connection factory, whose route is unknown when the message is delivered."
                                     + " Name a template for one broker with withTemplate()")
@@ -70,28 +76,28 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
         AMQP.BasicProperties properties = new DefaultMessagePropertiesConverter()
                 .fromMessageProperties(converted.getMessageProperties(), template.getEncoding());
         Base64.Encoder base64 = Base64.getEncoder();
-        return new StoredMessage(
-                id,
-                name(),
-                name,
-                message.exchange(),
-                Map.of(
-                        StoredMessage.ROUTING_KEY,
-                        message.routingKey(),
-                        PROPERTIES,
-                        base64.encodeToString(encode(properties)),
-                        BODY,
-                        base64.encodeToString(converted.getBody())));
+        Map<String, String> fields = new HashMap<>();
+        fields.put(StoredMessage.ROUTING_KEY, message.routingKey());
+        fields.put(PROPERTIES, base64.encodeToString(encode(properties)));
+        fields.put(BODY, base64.encodeToString(converted.getBody()));
+        if (!message.mandatory()) {
+            fields.put(MANDATORY, "false");
+        }
+        return new StoredMessage(id, name(), name, message.exchange(), fields);
     }
 
     @Override
     public void send(StoredMessage message) throws Exception {
         Base64.Decoder base64 = Base64.getDecoder();
+        AMQP.BasicProperties properties = decode(base64.decode(field(message, PROPERTIES)));
+        boolean mandatory = Boolean.parseBoolean(message.fields().getOrDefault(MANDATORY, "true"))
+                && !DelayedExchange.mayDelay(message.destination(), properties);
         senders.computeIfAbsent(templates.get(message.template()).getConnectionFactory(), RabbitSender::new)
                 .publish(
                         message.destination(),
                         field(message, StoredMessage.ROUTING_KEY),
-                        decode(base64.decode(field(message, PROPERTIES))),
+                        mandatory,
+                        properties,
                         base64.decode(field(message, BODY)));
     }
 

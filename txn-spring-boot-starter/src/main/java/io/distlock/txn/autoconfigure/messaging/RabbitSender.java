@@ -36,7 +36,7 @@ final class RabbitSender implements AutoCloseable {
         this.factory = Objects.requireNonNullElse(factory.getPublisherConnectionFactory(), factory);
     }
 
-    void publish(String exchange, String routingKey, AMQP.BasicProperties properties, byte[] body)
+    void publish(String exchange, String routingKey, boolean mandatory, AMQP.BasicProperties properties, byte[] body)
             throws IOException, InterruptedException, TimeoutException {
         Channel channel = channel();
         AtomicBoolean returned = new AtomicBoolean();
@@ -44,7 +44,7 @@ final class RabbitSender implements AutoCloseable {
         try {
             // The broker returns an unroutable message before it confirms it.
             ReturnListener listener = channel.addReturnListener(unroutable -> returned.set(true));
-            channel.basicPublish(exchange, routingKey, true, properties, body);
+            channel.basicPublish(exchange, routingKey, mandatory, properties, body);
             if (!channel.waitForConfirms(CONFIRM_TIMEOUT.toMillis())) {
                 throw new AmqpException("RabbitMQ has rejected the message, for example because a queue is full");
             }

@@ -18,6 +18,16 @@ final class Templates<T> {
         this.beans = beans;
     }
 
+    /** Returns a part of a template, or rejects the message. Test doubles lack these parts, and would never see the message anyway. */
+    static <P> P required(@Nullable P part, String problem) {
+        if (part == null) {
+            throw new IllegalArgumentException(problem
+                    + ". Transactional messages only take their settings from a template, so a mock cannot receive them. In a test"
+                    + " without a broker, use @RecordMessages from txn-test");
+        }
+        return part;
+    }
+
     /** Returns the given name, or that of the only or primary bean. */
     String nameOf(@Nullable String requested) {
         return requested == null ? defaultName.obtain() : requested;

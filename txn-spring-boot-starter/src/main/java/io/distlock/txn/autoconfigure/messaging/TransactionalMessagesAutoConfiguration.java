@@ -90,7 +90,8 @@ public final class TransactionalMessagesAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        KafkaBroker transactionalMessagesKafka(ConfigurableListableBeanFactory beans) {
+        KafkaBroker transactionalMessagesKafka(ConfigurableListableBeanFactory beans, Environment environment) {
+            CloudStreamBinder.warnOfJsonSerializer(environment, beans.getBeanClassLoader());
             return new KafkaBroker(beans);
         }
     }

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.OutgoingMessage;
@@ -12,6 +13,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -22,6 +24,7 @@ import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.mock.MockProducerFactory;
 import org.springframework.kafka.support.KafkaHeaders;
 import org.springframework.kafka.support.converter.StringJacksonJsonMessageConverter;
 import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
@@ -120,6 +123,19 @@ class BrokerSerializationTests {
         assertRejected(plain.withHeader("big", "x".repeat(140_000)), "its headers have");
         assertRejected(plain.withHeader("n".repeat(300), "x"), "too long");
         assertThatIllegalArgumentException().isThrownBy(() -> RabbitMessage.of("shop", "é".repeat(128), "x"));
+    }
+
+    @Test
+    void errorsForTestDoublesNameTheRecorder() {
+        beans.registerSingleton("mockFactory", new KafkaTemplate<>(new MockProducerFactory<>(() -> new MockProducer<>())));
+        beans.registerSingleton("mockKafka", mock(KafkaTemplate.class));
+        beans.registerSingleton("mockRabbit", mock(RabbitTemplate.class));
+
+        assertRejected(KafkaMessage.of("orders", "x").withTemplate("mockFactory"), "@RecordMessages");
+        assertRejected(KafkaMessage.of("orders", "x").withTemplate("mockKafka"), "@RecordMessages");
+        assertRejected(
+                KafkaMessage.of("orders", new GenericMessage<>("x")).withTemplate("mockKafka"), "@RecordMessages");
+        assertRejected(RabbitMessage.of("shop", "placed", "x"), "@RecordMessages");
     }
 
     private KafkaTemplate<Object, Object> kafka(String name, Map<String, Object> settings) {
