@@ -10,12 +10,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Kills real processes while they have an order at every step, and checks messages and compensations after recovery. */
+/**
+ * Kills real processes, and checks their messages after recovery. The two scenarios share the servers and run at the same time, because
+ * both spend much of it waiting for leases to expire.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class CrashContract {
 
     /** Steps of the order service before its decision. */
@@ -51,17 +62,45 @@ abstract class CrashContract {
     private final Deployment deployment = new Deployment();
     private final List<WorkerProcess> workers = new ArrayList<>();
     private final Map<String, Boolean> commits = new LinkedHashMap<>();
+    private final WalletCrashes wallets =
+            new WalletCrashes(getClass().getSimpleName(), broker, deployment.createDatabase("wallets"));
+    private final FutureTask<?> walletRun = new FutureTask<>(wallets::run, null);
 
     abstract TestBroker startBroker();
 
-    @AfterEach
+    @BeforeAll
+    void startWallets() {
+        new Thread(walletRun, "wallet-crashes").start();
+    }
+
+    @AfterAll
     void stop() {
+        walletRun.cancel(true);
+        wallets.close();
         workers.forEach(WorkerProcess::close);
         deployment.close();
         broker.close();
     }
 
     @Test
+    @Order(2)
+    void orderedMessagesOfThreeInstancesSurviveKillsAndOutages() throws Exception {
+        walletRun.get();
+
+        DeliveryOrder delivery = await().atMost(TestTimeout.LIMIT).until(wallets::delivery, seen -> {
+            List<DeliveryOrder.Finding> findings = seen.findings();
+            return findings.isEmpty() || !findings.stream().allMatch(DeliveryOrder.Finding::isTransient);
+        });
+
+        assertThat(delivery.findings()).isEmpty();
+        assertThat(delivery.committed()).hasSize(Wallets.COUNT).allSatisfy((key, bodies) -> assertThat(bodies)
+                .anyMatch(body -> body.contains(":plain:"))
+                .anyMatch(body -> body.contains(":distributed:")));
+    }
+
+    /** Without ordering, and with an order at every step of two services. */
+    @Test
+    @Order(1)
     void messagesAndCompensationsFollowTheOutcome() {
         List<String> destinations = Stream.concat(
                         Stream.of("events"),

@@ -1,5 +1,6 @@
 package io.distlock.messages;
 
+import io.distlock.devservers.TcpProxy;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ interface TestBroker extends AutoCloseable {
     }
 
     int port();
+
+    /** A second way to the broker. Breaking it is an outage for the services that use its port, and for no others. */
+    TcpProxy network();
 
     /** The arguments of a service that connects to the given port. */
     List<String> arguments(int port);

@@ -2,6 +2,8 @@ package io.distlock.messages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.distlock.devservers.FreePorts;
+import io.distlock.devservers.TcpProxy;
 import io.distlock.devservers.TestTimeout;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +19,20 @@ import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 /** An embedded KRaft broker that creates no topics by itself. */
 final class TestKafka implements TestBroker {
 
-    private final EmbeddedKafkaBroker broker =
-            new EmbeddedKafkaKraftBroker(1, 1).brokerProperties(Map.of("auto.create.topics.enable", "false"));
+    private final int behindNetworkPort = FreePorts.next();
+    private final TcpProxy network = TcpProxy.start("127.0.0.1", behindNetworkPort);
+
+    /** Clients connect to the address that their listener advertises, so the proxy needs a listener of its own. */
+    private final EmbeddedKafkaBroker broker = new EmbeddedKafkaKraftBroker(1, 1)
+            .brokerProperties(Map.of(
+                    "auto.create.topics.enable",
+                    "false",
+                    "listeners",
+                    "EXTERNAL://localhost:0,CONTROLLER://localhost:0,PROXIED://127.0.0.1:" + behindNetworkPort,
+                    "advertised.listeners",
+                    "EXTERNAL://localhost:0,PROXIED://127.0.0.1:" + network.port(),
+                    "listener.security.protocol.map",
+                    "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:PLAINTEXT"));
 
     TestKafka() {
         broker.adminTimeout((int) TestTimeout.SECONDS).afterPropertiesSet();
@@ -28,6 +42,11 @@ final class TestKafka implements TestBroker {
     public int port() {
         String address = broker.getBrokersAsString();
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    @Override
+    public TcpProxy network() {
+        return network;
     }
 
     @Override
@@ -68,6 +87,7 @@ final class TestKafka implements TestBroker {
 
     @Override
     public void close() {
+        network.close();
         broker.destroy();
     }
 }

@@ -3,28 +3,41 @@ package io.distlock.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distlock.devservers.RabbitServer;
+import io.distlock.devservers.TcpProxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.amqp.core.BindingBuilder;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.core.TopicExchange;
 import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitAdmin;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 
-/** The installed RabbitMQ. Confined to one thread. */
+/** The installed RabbitMQ. Thread-safe if each destination is read by one thread at a time. */
 final class TestRabbit implements TestBroker {
+
+    /** Also routes the keys {@code <destination>.*} to each destination. */
+    static final String TOPIC_EXCHANGE = "amq.topic";
 
     private final RabbitServer server = RabbitServer.start();
     private final CachingConnectionFactory connections = new CachingConnectionFactory(server.host(), server.port());
     private final RabbitTemplate template = new RabbitTemplate(connections);
-    private final Map<String, List<Received>> taken = new HashMap<>();
+    private final Map<String, List<Received>> taken = new ConcurrentHashMap<>();
+    private final TcpProxy network = TcpProxy.start(server.host(), server.port());
 
     @Override
     public int port() {
         return server.port();
+    }
+
+    @Override
+    public TcpProxy network() {
+        return network;
     }
 
     @Override
@@ -34,7 +47,11 @@ final class TestRabbit implements TestBroker {
 
     @Override
     public void declare(String destination) {
-        admin().declareQueue(new Queue(destination));
+        Queue queue = new Queue(destination);
+        admin().declareQueue(queue);
+        admin().declareBinding(BindingBuilder.bind(queue)
+                .to(new TopicExchange(TOPIC_EXCHANGE))
+                .with(destination + ".*"));
     }
 
     @Override
@@ -64,6 +81,7 @@ final class TestRabbit implements TestBroker {
 
     @Override
     public void close() {
+        network.close();
         connections.destroy();
         server.close();
     }
