@@ -22,13 +22,14 @@ import org.springframework.boot.convert.DurationStyle;
  *   <li>{@code --latency=1ms}: added round-trip time, for {@code database} and {@code redis}
  *   <li>{@code --databases=postgresql,mysql}: servers for {@code database}; by default MySQL runs if {@code -Dmysql.home} is set
  *   <li>{@code --duration=10m}: length of {@code soak}
+ *   <li>{@code --drain=1000000}: the largest backlog of {@code messages}
  * </ul>
  */
 final class Arguments {
 
     private static final Set<String> FLAGS = Set.of("--uncontended", "--peers");
     private static final Set<String> OPTIONS =
-            Set.of("--rounds", "--seconds", "--warm-up", "--only", "--latency", "--databases", "--duration");
+            Set.of("--rounds", "--seconds", "--warm-up", "--only", "--latency", "--databases", "--duration", "--drain");
 
     private final List<String> names = new ArrayList<>();
     private final Map<String, String> options = new TreeMap<>();
@@ -82,6 +83,10 @@ final class Arguments {
 
     Duration soakDuration() {
         return duration("--duration").orElse(Duration.ofMinutes(10));
+    }
+
+    int drainedMessages() {
+        return value("--drain").map(Integer::parseInt).orElse(1_000_000);
     }
 
     private Optional<Duration> duration(String option) {

@@ -6,6 +6,7 @@ import io.distlock.benchmarks.lock.RedisAgainstShedLock;
 import io.distlock.benchmarks.lock.RedisLocks;
 import io.distlock.benchmarks.lock.ZooKeeperLocks;
 import io.distlock.benchmarks.measure.Subject;
+import io.distlock.benchmarks.messages.Messages;
 import io.distlock.benchmarks.order.Orders;
 import io.distlock.benchmarks.process.ProcessCosts;
 import io.distlock.benchmarks.soak.Soak;
@@ -73,6 +74,7 @@ public final class Benchmarks {
         subjects.put("transfers", new Transfers());
         subjects.put("unannotated", new UnannotatedMethod());
         subjects.put("orders", new Orders());
+        subjects.put("messages", new Messages(arguments.drainedMessages()));
         subjects.put("process", new ProcessCosts());
         subjects.put("start", new Starts());
         subjects.put(SOAK, new Soak(arguments.soakDuration()));

@@ -1,6 +1,7 @@
 package io.distlock.benchmarks.application;
 
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -11,10 +12,11 @@ import org.springframework.context.annotation.Configuration;
 /** Prepares Spring Boot applications that connect to nothing but the servers of their benchmark. Stateless. */
 public final class Applications {
 
+    /** The package of Spring Modulith, which only the benchmark of messages needs. */
+    public static final String MODULITH = "org.springframework.modulith.";
+
     /** Other comparisons need Lock4j, whose auto-configuration requires Redis. */
-    private static final String LOCK4J =
-            "com.baomidou.lock.spring.boot.autoconfigure.RedisTemplateLockAutoConfiguration,"
-                    + "com.baomidou.lock.spring.boot.autoconfigure.LockAutoConfiguration";
+    private static final String LOCK4J = "com.baomidou.lock.";
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -24,10 +26,18 @@ public final class Applications {
 
     /** An application that creates its tables and listens on loopback only. */
     public static SpringApplicationBuilder of(Class<?> configuration) {
+        return without(configuration, MODULITH);
+    }
+
+    /** As {@link #of}, but without the auto-configuration of these packages instead of Spring Modulith's. */
+    public static SpringApplicationBuilder without(Class<?> configuration, String... packages) {
+        String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> name.startsWith(LOCK4J) || Stream.of(packages).anyMatch(name::startsWith))
+                .collect(Collectors.joining(","));
         return new SpringApplicationBuilder(configuration)
                 .properties(
                         "spring.main.banner-mode=off",
-                        "spring.autoconfigure.exclude=" + LOCK4J,
+                        "spring.autoconfigure.exclude=" + excluded,
                         "server.address=127.0.0.1",
                         "distlock.initialize-schema=always");
     }
