@@ -10,7 +10,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.thread.Threading;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.Order;
@@ -43,7 +42,7 @@ public final class DistributedTransactionAutoConfiguration {
                         new DecisionLogs(properties.log().type(), beans, factories),
                         properties,
                         ProcessName.of(environment),
-                        Threading.VIRTUAL.isActive(environment),
+                        environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false) && Runtime.version().feature() >= 21,
                         new EngineAssembly.Contributions(participants, sources, listeners, customizers)),
                 properties.shutdownTimeout());
     }

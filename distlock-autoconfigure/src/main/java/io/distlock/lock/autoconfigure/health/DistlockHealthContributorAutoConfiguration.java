@@ -1,12 +1,11 @@
 package io.distlock.lock.autoconfigure.health;
 
+import io.distlock.spring.health.ChecksContributor;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import java.time.Clock;
-import java.util.Optional;
-import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -34,14 +33,11 @@ public final class DistlockHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"distlockHealthContributor", "distlockHealthIndicator"})
-    LockHealthContributor distlockHealthContributor(
+    ChecksContributor distlockHealthContributor(
             LockEngines engines,
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
             ObjectProvider<DistributedLockValidator> annotations) {
-        return new LockHealthContributor(
-                engines, renewals, electors, () -> Optional.ofNullable(annotations.getIfAvailable())
-                        .map(DistributedLockValidator::stores)
-                        .orElse(Set.of()));
+        return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations));
     }
 }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers the last renewals of each store. Thread-safe. */
-final class RenewalLog implements LockEngineCustomizer {
+public final class RenewalLog implements LockEngineCustomizer {
 
     private final Clock clock;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
-    RenewalLog(Clock clock) {
+    public RenewalLog(Clock clock) {
         this.clock = clock;
     }
 

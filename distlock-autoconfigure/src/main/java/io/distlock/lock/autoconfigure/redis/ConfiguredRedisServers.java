@@ -1,30 +1,20 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import java.util.regex.Pattern;
 import io.lettuce.core.SslOptions;
-import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.core.env.Environment;
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
-import org.springframework.data.redis.connection.RedisConfiguration;
-import org.springframework.data.redis.connection.RedisNode;
-import org.springframework.data.redis.connection.RedisPassword;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** The Redis servers that {@code spring.data.redis.*}, Testcontainers or Docker Compose name. Thread-safe. */
 final class ConfiguredRedisServers {
 
     private static final String PREFIX = "spring.data.redis.";
-    private static final String DETAILS =
-            "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails";
-    private static final String OF_PROPERTIES = "PropertiesDataRedisConnectionDetails";
+    private static final Pattern OF_PROPERTIES = Pattern.compile("Properties(Data)?RedisConnectionDetails");
 
     private final BeanFactory beans;
     private final Environment environment;
@@ -36,12 +26,8 @@ final class ConfiguredRedisServers {
 
     /** Whether an address was really set: what Spring Boot takes without one is no reason to keep locks there. */
     boolean exist() {
-        if (!ClassUtils.isPresent(DETAILS, getClass().getClassLoader())) {
-            return false;
-        }
-        DataRedisConnectionDetails found =
-                beans.getBeanProvider(DataRedisConnectionDetails.class).getIfUnique();
-        return found != null && (!found.getClass().getSimpleName().equals(OF_PROPERTIES) || isAddressSet());
+        Object found = details().find();
+        return found != null && (!OF_PROPERTIES.matcher(found.getClass().getSimpleName()).matches() || isAddressSet());
     }
 
     private boolean isAddressSet() {
@@ -54,52 +40,16 @@ final class ConfiguredRedisServers {
     }
 
     RedisServers get() {
-        DataRedisConnectionDetails found = beans.getBean(DataRedisConnectionDetails.class);
-        SslBundle bundle = found.getSslBundle();
+        RedisDetails details = details();
+        SslBundle bundle = details.sslBundle();
         SslOptions ssl = bundle == null ? null : RedisServers.ssl(bundle);
         if (ssl == null && StringUtils.startsWithIgnoreCase(environment.getProperty(PREFIX + "url"), "rediss:")) {
             ssl = SslOptions.create(); // the connection details do not reflect the scheme
         }
-        return RedisServers.of(configuration(found), environment.getProperty(PREFIX + "client-name"), ssl);
+        return RedisServers.of(details.configuration(), environment.getProperty(PREFIX + "client-name"), ssl);
     }
 
-    private static RedisConfiguration configuration(DataRedisConnectionDetails details) {
-        RedisPassword password = RedisPassword.of(details.getPassword());
-        DataRedisConnectionDetails.Sentinel sentinel = details.getSentinel();
-        if (sentinel != null) {
-            RedisSentinelConfiguration configuration = new RedisSentinelConfiguration();
-            configuration.master(sentinel.getMaster());
-            configuration.setSentinels(nodes(sentinel.getNodes()));
-            configuration.setUsername(details.getUsername());
-            configuration.setPassword(password);
-            configuration.setSentinelUsername(sentinel.getUsername());
-            configuration.setSentinelPassword(RedisPassword.of(sentinel.getPassword()));
-            configuration.setDatabase(sentinel.getDatabase());
-            return configuration;
-        }
-        DataRedisConnectionDetails.Cluster cluster = details.getCluster();
-        if (cluster != null) {
-            RedisClusterConfiguration configuration = new RedisClusterConfiguration();
-            configuration.setClusterNodes(nodes(cluster.getNodes()));
-            configuration.setUsername(details.getUsername());
-            configuration.setPassword(password);
-            return configuration;
-        }
-        DataRedisConnectionDetails.Standalone server = details.getStandalone();
-        RedisStandaloneConfiguration configuration = new RedisStandaloneConfiguration();
-        if (server != null) {
-            configuration.setHostName(server.getHost());
-            configuration.setPort(server.getPort());
-            configuration.setDatabase(server.getDatabase());
-        }
-        configuration.setUsername(details.getUsername());
-        configuration.setPassword(password);
-        return configuration;
-    }
-
-    private static List<RedisNode> nodes(List<DataRedisConnectionDetails.Node> nodes) {
-        return nodes.stream()
-                .map(node -> new RedisNode(node.host(), node.port()))
-                .toList();
+    private RedisDetails details() {
+        return beans.getBeanProvider(RedisDetails.class).getIfAvailable(() -> new DataRedisDetails(beans));
     }
 }

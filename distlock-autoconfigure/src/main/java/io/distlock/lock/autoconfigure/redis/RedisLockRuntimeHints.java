@@ -1,11 +1,13 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import org.springframework.aot.hint.MemberCategory;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 
-/** Keeps what is not found by looking at the code: the Lua scripts, and the fields that {@link LettuceServers} and {@link RedissonServers} read. */
+/** Keeps what is not found by looking at the code: the Lua scripts, and the members that {@link LettuceServers} and {@link RedissonServers} read. */
 final class RedisLockRuntimeHints implements RuntimeHintsRegistrar {
 
     @Override
@@ -17,5 +19,8 @@ final class RedisLockRuntimeHints implements RuntimeHintsRegistrar {
                         type -> type.withField(LettuceServers.CONFIGURATION_FIELD))
                 .registerTypeIfPresent(
                         classLoader, RedissonServers.FACTORY, type -> type.withField(RedissonServers.CLIENT_FIELD));
+        for (String config : List.of("Config", "ClusterServersConfig", "SentinelServersConfig")) {
+            hints.reflection().registerTypeIfPresent(classLoader, "org.redisson.config." + config, MemberCategory.INVOKE_PUBLIC_METHODS);
+        }
     }
 }

@@ -31,7 +31,7 @@ final class RedisUris {
         if (configuration instanceof RedisClusterConfiguration cluster) {
             return cluster.getClusterNodes().stream()
                     .map(node ->
-                            uri(RedisURI.create(node.getRequiredHost(), node.getRequiredPort()), configuration, client))
+                            uri(RedisURI.create(Objects.requireNonNull(node.getHost()), Objects.requireNonNull(node.getPort())), configuration, client))
                     .toList();
         }
         RedisURI uri;

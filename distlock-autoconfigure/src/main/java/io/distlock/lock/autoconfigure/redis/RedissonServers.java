@@ -1,5 +1,8 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import org.springframework.util.StringUtils;
+import org.springframework.util.ClassUtils;
+import java.lang.reflect.Method;
 import io.distlock.lock.autoconfigure.LockConfigurationException;
 import io.lettuce.core.SslOptions;
 import java.lang.reflect.Field;
@@ -13,8 +16,6 @@ import org.redisson.client.DefaultCredentialsResolver;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.ClusterServersConfig;
 import org.redisson.config.Config;
-import org.redisson.config.DefaultNatMapper;
-import org.redisson.config.NatMapper;
 import org.redisson.config.SentinelServersConfig;
 import org.redisson.config.SingleServerConfig;
 import org.redisson.config.SslVerificationMode;
@@ -79,7 +80,7 @@ final class RedissonServers {
             servers.setSentinels(nodes(addresses));
             servers.setDatabase(sentinels.getDatabase());
             servers.setSentinelUsername(sentinels.getSentinelUsername());
-            requireDirect(sentinels.getNatMapper());
+            requireDirect(sentinels);
             Optional<RedisServers> found = read(servers, config, sentinels, addresses.get(0));
             // Redisson falls back to the master's password. A sentinel without a password accepts any for its default
             // user.
@@ -91,7 +92,7 @@ final class RedissonServers {
             ClusterServersConfig cluster = config.useClusterServers();
             List<RedisURI> addresses = addresses(cluster.getNodeAddresses());
             RedisClusterConfiguration servers = new RedisClusterConfiguration();
-            requireDirect(cluster.getNatMapper());
+            requireDirect(cluster);
             servers.setClusterNodes(nodes(addresses));
             return read(servers, config, cluster, addresses.get(0));
         }
@@ -102,44 +103,45 @@ final class RedissonServers {
     @SuppressWarnings("deprecation") // the third place
     private static <C extends RedisConfiguration & RedisConfiguration.WithAuthentication> Optional<RedisServers> read(
             C servers, Config config, BaseConfig<?> mode, RedisURI address) {
-        if (!(config.getCredentialsResolver() instanceof DefaultCredentialsResolver)
+        if (!(first(config, "credentialsResolver", mode.getCredentialsResolver()) instanceof DefaultCredentialsResolver)
                 || !(mode.getCredentialsResolver() instanceof DefaultCredentialsResolver)) {
             return Optional.empty();
         }
-        servers.setUsername(first(address.getUsername(), first(config.getUsername(), mode.getUsername())));
+        servers.setUsername(first(address.getUsername(), first(config, "username", mode.getUsername())));
         servers.setPassword(
-                RedisPassword.of(first(address.getPassword(), first(config.getPassword(), mode.getPassword()))));
+                RedisPassword.of(first(address.getPassword(), first(config, "password", mode.getPassword()))));
         if (!address.isSsl()) {
             return Optional.of(RedisServers.of(servers, mode.getClientName(), null));
         }
-        if (first(config.getSslTruststore(), mode.getSslTruststore()) != null
-                || first(config.getSslKeystore(), mode.getSslKeystore()) != null
-                || config.getSslVerificationMode() != SslVerificationMode.STRICT
+        if (first(config, "sslTruststore", mode.getSslTruststore()) != null
+                || first(config, "sslKeystore", mode.getSslKeystore()) != null
+                || first(config, "sslVerificationMode", SslVerificationMode.STRICT) != SslVerificationMode.STRICT
                 || mode.getSslVerificationMode() != SslVerificationMode.STRICT) {
             return Optional.empty();
         }
         SslOptions.Builder ssl = SslOptions.builder();
-        TrustManagerFactory trusted = first(config.getSslTrustManagerFactory(), mode.getSslTrustManagerFactory());
+        TrustManagerFactory trusted = first(config, "sslTrustManagerFactory", mode.getSslTrustManagerFactory());
         if (trusted != null) {
             ssl.trustManager(trusted);
         }
-        KeyManagerFactory keys = first(config.getSslKeyManagerFactory(), mode.getSslKeyManagerFactory());
+        KeyManagerFactory keys = first(config, "sslKeyManagerFactory", mode.getSslKeyManagerFactory());
         if (keys != null) {
             ssl.keyManager(keys);
         }
-        String[] protocols = first(config.getSslProtocols(), mode.getSslProtocols());
+        String[] protocols = first(config, "sslProtocols", mode.getSslProtocols());
         if (protocols != null) {
             ssl.protocols(protocols);
         }
-        String[] ciphers = first(config.getSslCiphers(), mode.getSslCiphers());
+        String[] ciphers = first(config, "sslCiphers", mode.getSslCiphers());
         if (ciphers != null) {
             ssl.cipherSuites(ciphers);
         }
         return Optional.of(RedisServers.of(servers, mode.getClientName(), ssl.build()));
     }
 
-    private static void requireDirect(NatMapper mapper) {
-        if (!(mapper instanceof DefaultNatMapper)) {
+    private static void requireDirect(BaseConfig<?> mode) {
+        Object mapper = setting(mode, "natMapper");
+        if (mapper == null || !mapper.getClass().getName().matches("org\\.redisson\\.\\w+\\.DefaultNatMapper")) {
             throw new LockConfigurationException(
                     "Locks cannot apply Redisson's natMapper, and the unmapped addresses may belong to other servers",
                     "Define a LettuceConnectionFactory as @Bean(defaultCandidate = false), with a MappingSocketAddressResolver in its"
@@ -147,8 +149,20 @@ final class RedissonServers {
         }
     }
 
+    /** Redisson 3 has these settings only in the configuration of each mode. */
+    @SuppressWarnings("unchecked")
+    private static <T> @Nullable T first(Config config, String name, @Nullable T ofMode) {
+        return first((T) setting(config, name), ofMode);
+    }
+
     private static <T> @Nullable T first(@Nullable T one, @Nullable T other) {
         return one == null ? other : one;
+    }
+
+    /** Reads a setting that Redisson 3 lacks or declares with another type. */
+    private static @Nullable Object setting(Object owner, String name) {
+        Method getter = ClassUtils.getMethodIfAvailable(owner.getClass(), "get" + StringUtils.capitalize(name));
+        return getter == null ? null : ReflectionUtils.invokeMethod(getter, owner);
     }
 
     private static List<RedisURI> addresses(List<String> addresses) {

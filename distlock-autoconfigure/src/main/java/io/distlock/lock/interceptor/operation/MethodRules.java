@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.operation;
 
+import org.springframework.core.MethodParameter;
 import io.distlock.lock.OnBusy;
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
@@ -8,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.Nullness;
 import org.springframework.util.ClassUtils;
 
 /** What a method must be so that its lock can be taken and held for as long as it works. */
@@ -65,7 +65,8 @@ public final class MethodRules {
         Class<?> result = KotlinResults.resultType(method, targetClass).toClass();
         if (onBusy == OnBusy.SKIP
                 && !SKIPPABLE.contains(result.getName())
-                && Nullness.forMethodReturnType(method) == Nullness.NON_NULL) {
+                && KotlinDetector.isKotlinType(method.getDeclaringClass())
+                && !new MethodParameter(method, -1).isOptional()) {
             throw new DistributedLockConfigurationException(
                     method,
                     "onBusy is SKIP, but its result %s is not nullable".formatted(result.getName()),

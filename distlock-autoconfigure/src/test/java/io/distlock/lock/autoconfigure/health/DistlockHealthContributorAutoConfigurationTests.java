@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.health;
 
+import io.distlock.spring.health.ChecksContributor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.DistributedLock;
@@ -33,7 +34,7 @@ class DistlockHealthContributorAutoConfigurationTests {
     @Test
     void defaultStoreIsUnknownUntilALockIsAskedFor() {
         runner.run(context -> {
-            LockHealthContributor contributor = context.getBean(LockHealthContributor.class);
+            ChecksContributor contributor = context.getBean(ChecksContributor.class);
 
             assertThat(health(contributor).getStatus()).isEqualTo(Status.UNKNOWN);
             assertThat(context.getBean(LockEngines.class).started()).isEmpty();
@@ -47,7 +48,7 @@ class DistlockHealthContributorAutoConfigurationTests {
     @Test
     void storeThatTheApplicationCannotUseHasNoHealth() {
         runner.withBean(LockManager.class, () -> new FakeLockManager())
-                .run(context -> assertThat(context.getBean(LockHealthContributor.class).stream())
+                .run(context -> assertThat(context.getBean(ChecksContributor.class).stream())
                         .isEmpty());
     }
 
@@ -59,7 +60,7 @@ class DistlockHealthContributorAutoConfigurationTests {
                     assertThat(context.getBean(LockEngines.class).started()).isEmpty();
                     context.getBean(FakeLockStore.class).breakDown();
 
-                    Health health = health(context.getBean(LockHealthContributor.class));
+                    Health health = health(context.getBean(ChecksContributor.class));
 
                     assertThat(health.getStatus()).isEqualTo(Status.DOWN);
                 });
@@ -68,7 +69,7 @@ class DistlockHealthContributorAutoConfigurationTests {
     @Test
     void usedStoreIsUpWithDetails() {
         runner.run(context -> {
-            LockHealthContributor contributor = context.getBean(LockHealthContributor.class);
+            ChecksContributor contributor = context.getBean(ChecksContributor.class);
             try (LockHandle lock = context.getBean(LockManager.class).acquire(LockRequest.of("job"))) {
                 Health health = health(contributor);
 
@@ -87,7 +88,7 @@ class DistlockHealthContributorAutoConfigurationTests {
             context.getBean(LockManager.class).acquire(LockRequest.of("job")).close();
             context.getBean(FakeLockStore.class).breakDown();
 
-            Health health = health(context.getBean(LockHealthContributor.class));
+            Health health = health(context.getBean(ChecksContributor.class));
 
             assertThat(health.getStatus()).isEqualTo(Status.DOWN);
             assertThat(health.getDetails().get("error").toString()).contains("the fake is broken");
@@ -103,7 +104,7 @@ class DistlockHealthContributorAutoConfigurationTests {
                     .orElseThrow()
                     .onRenewalFailed(LockKey.of("job"), new IllegalStateException("late"));
 
-            assertThat(health(context.getBean(LockHealthContributor.class)).getDetails())
+            assertThat(health(context.getBean(ChecksContributor.class)).getDetails())
                     .containsEntry("lastRenewalFailureLock", "job")
                     .containsKey("lastRenewalFailure");
         });
@@ -112,7 +113,7 @@ class DistlockHealthContributorAutoConfigurationTests {
     @Test
     void switchTurnsItOff() {
         runner.withPropertyValues("management.health.distlock.enabled=false")
-                .run(context -> assertThat(context).doesNotHaveBean(LockHealthContributor.class));
+                .run(context -> assertThat(context).doesNotHaveBean(ChecksContributor.class));
     }
 
     @Test
@@ -121,7 +122,7 @@ class DistlockHealthContributorAutoConfigurationTests {
                         "distlockHealthIndicator",
                         HealthIndicator.class,
                         () -> () -> Health.up().build())
-                .run(context -> assertThat(context).doesNotHaveBean(LockHealthContributor.class));
+                .run(context -> assertThat(context).doesNotHaveBean(ChecksContributor.class));
     }
 
     @Test
@@ -130,7 +131,7 @@ class DistlockHealthContributorAutoConfigurationTests {
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean("distlockHealthContributor"));
     }
 
-    private static Health health(LockHealthContributor contributor) {
+    private static Health health(ChecksContributor contributor) {
         return ((HealthIndicator) contributor.getContributor("vault")).health();
     }
 

@@ -1,5 +1,7 @@
 package io.distlock.spring.settings;
 
+import org.springframework.context.ApplicationListener;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
@@ -8,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.springframework.boot.EnvironmentPostProcessor;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.origin.OriginTrackedValue;
@@ -24,7 +24,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * distlock.locks.stock-items.lease-time}. Spring Boot understands that only where a file has the section too, as it does not know which
  * underscore ends the name. A subclass says what may follow the name, so the rest is the name. Stateless.
  */
-public abstract class SectionVariables implements EnvironmentPostProcessor {
+public abstract class SectionVariables implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
 
     private static final String NAME_WITH_DASH = "[a-z0-9]+(-[a-z0-9]+)+";
 
@@ -49,8 +49,8 @@ public abstract class SectionVariables implements EnvironmentPostProcessor {
     public record Setting(String section, String attribute) {}
 
     @Override
-    public final void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
-        addTo(environment);
+    public final void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+        addTo(event.getEnvironment());
     }
 
     /** Adds what the variables of the environment set, right behind them. */

@@ -44,10 +44,7 @@ public final class Applications {
 
     /** As {@link #of}, without any auto-configuration of distlock. */
     public static SpringApplicationBuilder withoutDistlock(Class<?> configuration) {
-        String distlock = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                .filter(name -> name.startsWith("io.distlock."))
-                .collect(Collectors.joining(","));
-        return of(configuration).properties("spring.autoconfigure.exclude=" + LOCK4J + "," + distlock);
+        return without(configuration, MODULITH, "io.distlock.");
     }
 
     /** An application with nothing but locks in a database, as the JDBC starter configures them. */

@@ -7,7 +7,7 @@ import io.distlock.txn.autoconfigure.endpoint.ForcedResolutions.Result;
 import io.distlock.txn.spi.Decision;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import org.springframework.lang.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -22,6 +22,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * management.endpoint.transactions.access=unrestricted}.
  */
 @Endpoint(id = "transactions", defaultAccess = Access.READ_ONLY)
+@SuppressWarnings("deprecation") // Spring Boot 3.5 recognizes optional parameters only by Spring's own @Nullable
 class TransactionsEndpoint {
 
     private static final int STATUS_CONFLICT = 409;

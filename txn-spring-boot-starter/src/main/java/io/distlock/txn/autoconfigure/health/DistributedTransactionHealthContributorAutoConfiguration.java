@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.health;
 
+import io.distlock.spring.health.CheckIndicator;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.TransactionEngines;
@@ -21,9 +22,9 @@ public final class DistributedTransactionHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"transactionsHealthContributor", "transactionsHealthIndicator"})
-    TransactionsHealthIndicator transactionsHealthIndicator(
+    CheckIndicator transactionsHealthIndicator(
             TransactionEngines engines, ObjectProvider<HealthDetails> more) {
-        return new TransactionsHealthIndicator(
-                engines, () -> more.orderedStream().toList());
+        return new CheckIndicator(new TransactionsHealthCheck(
+                engines, () -> more.orderedStream().toList()));
     }
 }

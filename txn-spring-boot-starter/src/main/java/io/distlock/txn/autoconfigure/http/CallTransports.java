@@ -3,15 +3,12 @@ package io.distlock.txn.autoconfigure.http;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.http.client.HttpClientSettings;
-import org.springframework.boot.http.client.HttpRedirects;
 
 /**
  * Builds the transports that send one client's calls within transactions. They have the client's settings, except that they follow no
@@ -25,25 +22,29 @@ public final class CallTransports<T> {
     private static final int READ_TIMEOUT_FACTOR = 8;
 
     private final Supplier<TargetClients> clients;
-    private final HttpClientSettings settings;
-    private final Function<HttpClientSettings, T> builder;
+    private final TransportSettings settings;
+    private final Function<TransportSettings, T> builder;
     private final T original;
-    private final Map<HttpClientSettings, T> built = new ConcurrentHashMap<>();
+    private final Map<TransportSettings, T> built = new ConcurrentHashMap<>();
 
-    /** The original transport of the client sends the calls if the builder rejects their settings. */
+    /**
+     * The original transport of the client sends the calls if the builder rejects their settings.
+     *
+     * @param builder must disable redirects
+     */
     public CallTransports(
             Supplier<TargetClients> clients,
-            @Nullable HttpClientSettings settings,
-            Function<HttpClientSettings, T> builder,
+            TransportSettings settings,
+            Function<TransportSettings, T> builder,
             T original) {
         this.clients = clients;
-        this.settings = Objects.requireNonNullElse(settings, HttpClientSettings.defaults());
+        this.settings = settings;
         this.builder = builder;
         this.original = original;
     }
 
     public T of(HttpTarget target) {
-        return of(target, HttpClientSettings.defaults());
+        return of(target, null);
     }
 
     /**
@@ -56,15 +57,13 @@ public final class CallTransports<T> {
         while (readTimeout.compareTo(timeout) < 0) {
             readTimeout = readTimeout.multipliedBy(READ_TIMEOUT_FACTOR);
         }
-        return of(call.target(), HttpClientSettings.defaults().withReadTimeout(readTimeout));
+        return of(call.target(), readTimeout);
     }
 
-    private T of(HttpTarget target, HttpClientSettings defaults) {
-        HttpClientSettings overrides = HttpClientSettings.defaults()
-                .withRedirects(HttpRedirects.DONT_FOLLOW)
-                .withTimeouts(target.configuredConnectTimeout(), target.readTimeout())
-                .withSslBundle(clients.get().sslBundle(target).orElse(null));
-        HttpClientSettings fallbacks = defaults.withConnectTimeout(target.connectTimeout());
+    private T of(HttpTarget target, @Nullable Duration defaultReadTimeout) {
+        TransportSettings overrides = new TransportSettings(
+                target.configuredConnectTimeout(), target.readTimeout(), clients.get().sslBundle(target).orElse(null));
+        TransportSettings fallbacks = new TransportSettings(target.connectTimeout(), defaultReadTimeout, null);
         return built.computeIfAbsent(overrides.orElse(settings).orElse(fallbacks), this::build);
     }
 
@@ -75,7 +74,7 @@ public final class CallTransports<T> {
                 .toList();
     }
 
-    private T build(HttpClientSettings ofCalls) {
+    private T build(TransportSettings ofCalls) {
         try {
             return builder.apply(ofCalls);
         } catch (IllegalStateException | IllegalArgumentException e) {

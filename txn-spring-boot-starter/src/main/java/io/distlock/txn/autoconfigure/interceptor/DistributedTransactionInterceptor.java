@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -55,12 +56,12 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
             Method method, @Nullable Class<?> targetClass, InvocationCallback invocation) throws Throwable {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 || !manager.get().beginsInTest()) {
-            return super.invokeWithinTransaction(method, targetClass, invocation);
+            return invokeAndReport(method, targetClass, invocation);
         }
         List<TransactionSynchronization> inactive = new ArrayList<>();
         swapSynchronizations(inactive);
         try {
-            return super.invokeWithinTransaction(method, targetClass, () -> {
+            return invokeAndReport(method, targetClass, () -> {
                 swapSynchronizations(inactive);
                 try {
                     return invocation.proceedWithInvocation();
@@ -73,24 +74,45 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a failed commit replaces the method's exception
+    private @Nullable Object invokeAndReport(Method method, @Nullable Class<?> targetClass, InvocationCallback invocation)
+            throws Throwable {
+        AtomicReference<@Nullable Failure> failed = new AtomicReference<>();
+        try {
+            return super.invokeWithinTransaction(method, targetClass, () -> {
+                TransactionInfo info = currentTransactionInfo();
+                try {
+                    return invocation.proceedWithInvocation();
+                } catch (Throwable failure) {
+                    if (info != null) {
+                        failed.set(new Failure(info, failure));
+                        recordFailure(info, failure);
+                    }
+                    throw failure;
+                }
+            });
+        } catch (Throwable thrown) {
+            Failure failure = failed.get();
+            if (failure != null && failure.thrown() == thrown) {
+                warnIfCommitted(failure.info(), thrown);
+            }
+            throw thrown;
+        }
+    }
+
+    private record Failure(TransactionInfo info, Throwable thrown) {}
+
     /** The exception of work that took part is the cause of a later refusal to commit. */
-    @Override
-    protected void completeTransactionAfterThrowing(
-            @Nullable TransactionInfo info, InvocationCallback invocation, Throwable failure) {
-        if (info != null
-                && info.getTransactionAttribute() != null
+    private void recordFailure(TransactionInfo info, Throwable failure) {
+        if (info.getTransactionAttribute() != null
                 && info.getTransactionStatus() instanceof DefaultTransactionStatus status
                 && status.hasTransaction()
                 && !status.isNewTransaction()
                 && info.getTransactionAttribute().rollbackOn(failure)) {
             manager.get().setRollbackOnly(status, failure);
         }
-        if (info != null && info.getTransactionStatus() != null) {
+        if (info.getTransactionStatus() != null) {
             manager.get().failed(info.getTransactionStatus(), failure);
-        }
-        super.completeTransactionAfterThrowing(info, invocation, failure);
-        if (info != null) {
-            warnIfCommitted(info, failure);
         }
     }
 

@@ -3,6 +3,7 @@ package io.distlock.samples.microservices.order;
 import feign.FeignException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -28,7 +29,7 @@ class OrderController {
             return orders.find(order.id())
                     .filter(order::equals)
                     .orElseThrow(
-                            () -> new ResponseStatusException(HttpStatus.UNPROCESSABLE_CONTENT, "The id is taken"));
+                            () -> new ResponseStatusException(HttpStatusCode.valueOf(422), "The id is taken"));
         }
     }
 

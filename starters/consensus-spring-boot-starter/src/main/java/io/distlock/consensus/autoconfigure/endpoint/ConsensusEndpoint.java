@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import org.springframework.lang.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -21,6 +21,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * management.endpoint.consensus.access=unrestricted}.
  */
 @Endpoint(id = "consensus", defaultAccess = Access.READ_ONLY)
+@SuppressWarnings("deprecation") // Spring Boot 3.5 recognizes optional parameters only by Spring's own @Nullable
 class ConsensusEndpoint {
 
     private static final int STATUS_CONFLICT = 409;

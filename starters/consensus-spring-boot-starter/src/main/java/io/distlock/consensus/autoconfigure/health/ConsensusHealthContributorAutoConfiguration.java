@@ -1,5 +1,6 @@
 package io.distlock.consensus.autoconfigure.health;
 
+import io.distlock.spring.health.ChecksContributor;
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -19,7 +20,7 @@ public final class ConsensusHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"consensusHealthContributor", "consensusHealthIndicator"})
-    ConsensusHealthContributor consensusHealthContributor(ConsensusGroup group) {
-        return new ConsensusHealthContributor(group);
+    ChecksContributor consensusHealthContributor(ConsensusGroup group) {
+        return new ChecksContributor(new ConsensusHealthChecks(group));
     }
 }

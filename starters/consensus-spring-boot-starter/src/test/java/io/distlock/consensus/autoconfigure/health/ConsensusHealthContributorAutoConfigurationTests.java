@@ -1,5 +1,6 @@
 package io.distlock.consensus.autoconfigure.health;
 
+import io.distlock.spring.health.ChecksContributor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
@@ -31,14 +32,14 @@ class ConsensusHealthContributorAutoConfigurationTests {
 
     @Test
     void applicationWithoutNodesHasNoComponents() {
-        runner.run(context -> assertThat(context.getBean(ConsensusHealthContributor.class).stream())
+        runner.run(context -> assertThat(context.getBean(ChecksContributor.class).stream())
                 .isEmpty());
     }
 
     @Test
     void everyNodeIsAComponent() {
         started.run(context -> {
-            ConsensusHealthContributor contributor = context.getBean(ConsensusHealthContributor.class);
+            ChecksContributor contributor = context.getBean(ChecksContributor.class);
 
             assertThat(contributor.stream().map(HealthContributors.Entry::name)).containsExactly("a", "b", "c");
             Health health = health(contributor, "b");
@@ -54,17 +55,17 @@ class ConsensusHealthContributorAutoConfigurationTests {
     @Test
     void majorityDecides() {
         started.run(context -> {
-            ConsensusHealthContributor contributor = context.getBean(ConsensusHealthContributor.class);
+            ChecksContributor contributor = context.getBean(ChecksContributor.class);
             MemoryNodes nodes = context.getBean(MemoryNodes.class);
 
             nodes.away("a", true);
-            assertThat(statuses(contributor)).containsExactly(ConsensusHealthContributor.AWAY, Status.UP, Status.UP);
+            assertThat(statuses(contributor)).containsExactly(new Status("AWAY"), Status.UP, Status.UP);
             assertThat(aggregate(contributor)).isEqualTo(Status.UP);
 
             nodes.away("a", false);
             nodes.wipe("c");
             assertThat(statuses(contributor))
-                    .containsExactly(Status.UP, Status.UP, ConsensusHealthContributor.QUARANTINED);
+                    .containsExactly(Status.UP, Status.UP, new Status("QUARANTINED"));
             assertThat(aggregate(contributor)).isEqualTo(Status.UP);
             assertThat(health(contributor, "c").getDetails().get("reason").toString())
                     .contains("is empty");
@@ -78,7 +79,7 @@ class ConsensusHealthContributorAutoConfigurationTests {
     @Test
     void switchTurnsItOff() {
         started.withPropertyValues("management.health.consensus.enabled=false")
-                .run(context -> assertThat(context).doesNotHaveBean(ConsensusHealthContributor.class));
+                .run(context -> assertThat(context).doesNotHaveBean(ChecksContributor.class));
     }
 
     @Test
@@ -87,7 +88,7 @@ class ConsensusHealthContributorAutoConfigurationTests {
                         "consensusHealthIndicator",
                         HealthIndicator.class,
                         () -> () -> Health.up().build())
-                .run(context -> assertThat(context).doesNotHaveBean(ConsensusHealthContributor.class));
+                .run(context -> assertThat(context).doesNotHaveBean(ChecksContributor.class));
     }
 
     @Test
@@ -96,17 +97,17 @@ class ConsensusHealthContributorAutoConfigurationTests {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    private static Health health(ConsensusHealthContributor contributor, String node) {
+    private static Health health(ChecksContributor contributor, String node) {
         return ((HealthIndicator) contributor.getContributor(node)).health();
     }
 
-    private static List<Status> statuses(ConsensusHealthContributor contributor) {
+    private static List<Status> statuses(ChecksContributor contributor) {
         return contributor.stream()
                 .map(entry -> ((HealthIndicator) entry.contributor()).health().getStatus())
                 .toList();
     }
 
-    private static Status aggregate(ConsensusHealthContributor contributor) {
+    private static Status aggregate(ChecksContributor contributor) {
         Set<Status> all = statuses(contributor).stream().collect(Collectors.toSet());
         return StatusAggregator.getDefault().getAggregateStatus(all);
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
@@ -23,7 +24,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Makes requests to configured services branches of the transaction of the calling thread. Other requests are sent without it. Thread-safe.
  */
-final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
+public final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
 
     private static final String INTERCEPTED = BranchInterceptor.class.getName();
 
@@ -40,7 +41,7 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
     }
 
     /** Returns an interceptor for the clients from Spring Boot's builders. It looks the beans up at first use. */
-    static BranchInterceptor of(ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+    public static BranchInterceptor of(ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
         return new BranchInterceptor(
                 SingletonSupplier.of(() -> caller.getObject())::obtain,
                 SingletonSupplier.of(() -> clients.getObject())::obtain,
@@ -52,7 +53,7 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
         return new BranchInterceptor(caller, clients, Optional.of(client));
     }
 
-    BranchInterceptor ofBean(String name) {
+    public BranchInterceptor ofBean(String name) {
         return optIn("bean '%s'".formatted(name));
     }
 
@@ -89,7 +90,7 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
             return execution.execute(request, body); // a client that is built from a bean can have two of these
         }
         // one that was copied from somewhere would take a stranger in
-        request.getHeaders().remove(RemoteHeaders.CONTEXT);
+        Headers.remove(request.getHeaders(), RemoteHeaders.CONTEXT);
         Optional<BranchCall> call = caller.get().open(describe(request.getMethod(), request.getURI()));
         return call.isPresent() ? send(call.get(), request, body, execution) : execution.execute(request, body);
     }
@@ -111,11 +112,11 @@ final class BranchInterceptor implements ClientHttpRequestInterceptor, Ordered {
             request.getHeaders().set(RemoteHeaders.CONTEXT, call.context());
             call.writes().ifPresent(writes -> request.getHeaders().set(RemoteHeaders.WRITES, writes));
             ClientHttpResponse response = execution.execute(request, body);
-            List<String> answers = response.getHeaders().getOrEmpty(RemoteHeaders.ANSWER);
+            List<String> answers = Headers.values(response.getHeaders(), RemoteHeaders.ANSWER);
             call.responded(
                     response.getStatusCode().value(),
                     answers,
-                    response.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
+                    Headers.values(response.getHeaders(), RemoteHeaders.WRITES));
             return response;
         } catch (IOException | RuntimeException | Error e) {
             call.failed(e);

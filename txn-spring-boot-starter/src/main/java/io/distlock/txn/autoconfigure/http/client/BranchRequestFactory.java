@@ -16,13 +16,13 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 
 /** Sends calls within transactions through {@link CallTransports}, and all other requests through the client's factory. Thread-safe. */
-final class BranchRequestFactory implements ClientHttpRequestFactory, DisposableBean {
+public final class BranchRequestFactory implements ClientHttpRequestFactory, DisposableBean {
 
     private final ClientHttpRequestFactory delegate;
     private final CallTransports<CallSender> senders;
     private final Supplier<TargetClients> clients;
 
-    BranchRequestFactory(
+    public BranchRequestFactory(
             ClientHttpRequestFactory delegate, CallTransports<CallSender> senders, Supplier<TargetClients> clients) {
         this.delegate = delegate;
         this.senders = senders;

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.springframework.util.StreamUtils;
+import java.io.OutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpTimeoutException;
@@ -20,7 +22,7 @@ import org.springframework.http.client.ClientHttpResponse;
  * Sends calls through any request factory. Another thread waits for the response, because a factory takes no timeout for a single request,
  * and socket reads ignore interrupts. Thread-safe.
  */
-record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) implements CallSender {
+public record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) implements CallSender {
 
     @Override
     public ClientHttpResponse send(HttpRequest request, byte[] body, Duration timeout) throws IOException {
@@ -53,10 +55,10 @@ record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) imp
 
     private ClientHttpRequest copy(HttpRequest request, byte[] body) throws IOException {
         ClientHttpRequest copy = factory.createRequest(request.getURI(), request.getMethod());
-        copy.getHeaders().addAll(request.getHeaders());
+        request.getHeaders().forEach(copy.getHeaders()::addAll);
         copy.getAttributes().putAll(request.getAttributes());
         if (body.length > 0 && copy instanceof StreamingHttpOutputMessage streaming) {
-            streaming.setBody(body);
+            streaming.setBody(new Bytes(body));
         } else if (body.length > 0) {
             copy.getBody().write(body);
         }
@@ -78,5 +80,25 @@ record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) imp
         return response.getHeaders().getContentLength() == 0
                 ? new byte[0]
                 : response.getBody().readAllBytes();
+    }
+
+    /** Repeatable, so that a client can answer an authentication challenge. */
+    private static final class Bytes implements StreamingHttpOutputMessage.Body {
+
+        private final byte[] bytes;
+
+        Bytes(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public void writeTo(OutputStream output) throws IOException {
+            StreamUtils.copy(bytes, output);
+        }
+
+        @Override
+        public boolean repeatable() {
+            return true;
+        }
     }
 }

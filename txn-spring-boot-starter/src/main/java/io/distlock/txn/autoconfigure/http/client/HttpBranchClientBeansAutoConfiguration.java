@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetClients;
-import org.springframework.aot.hint.MemberCategory;
-import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -18,12 +18,10 @@ import org.springframework.web.client.support.RestClientHttpServiceGroupConfigur
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
 @ConditionalOnClass(RestClient.class)
 @ConditionalOnBean(BranchCaller.class)
+@ImportRuntimeHints(ClientRuntimeHints.class)
 public final class HttpBranchClientBeansAutoConfiguration {
 
     @Bean
-    @RegisterReflection(
-            classNames = {RestClients.CLIENT, RestClients.REQUEST, RestTemplateGuard.ACCESSOR},
-            memberCategories = MemberCategory.ACCESS_DECLARED_FIELDS)
     static RestClientBeans httpBranchRestClientBeans(
             ObjectProvider<BranchCaller> caller,
             ObjectProvider<TargetClients> clients,
@@ -32,11 +30,16 @@ public final class HttpBranchClientBeansAutoConfiguration {
     }
 
     /** For applications without Spring Boot's client module, which applies the customizers to groups. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
+    static class Groups {
+
     @Bean
     RestClientHttpServiceGroupConfigurer httpBranchRestClientGroups(
             ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
         BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
         return groups -> groups.forEachClient((group, builder) ->
                 RestClients.attach(builder, interceptor.optIn("HTTP service group '%s'".formatted(group.name()))));
+    }
     }
 }

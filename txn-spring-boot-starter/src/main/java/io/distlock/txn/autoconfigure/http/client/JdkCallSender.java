@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.BlockingClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.springframework.http.client.ClientHttpResponse;
  * Takes the place of Spring Boot's default request factories, which limit connections or can start two threads for each request. Settings,
  * headers and compression work as in {@code JdkClientHttpRequestFactory}. Thread-safe.
  */
-final class JdkCallSender implements CallSender {
+public final class JdkCallSender implements CallSender {
 
     /** The JDK sets these itself, and rejects them unless {@code jdk.httpclient.allowRestrictedHeaders} lists them. */
     private static final Set<String> RESTRICTED = Set.of("connection", "expect", "host", "upgrade");
@@ -34,12 +35,12 @@ final class JdkCallSender implements CallSender {
     private final BlockingClient client;
     private final @Nullable Duration readTimeout;
 
-    JdkCallSender(HttpClientSettings settings) {
+    /** Takes the read timeout apart from the other settings, because the JDK applies it to each request. */
+    public JdkCallSender(HttpClientSettings connection, @Nullable Duration readTimeout) {
         this.client = new BlockingClient(executor -> new JdkHttpClientBuilder()
-                .withExecutor(executor)
-                .withCustomizer(builder -> builder.version(HttpClient.Version.HTTP_1_1))
-                .build(settings.withReadTimeout(null)));
-        this.readTimeout = settings.readTimeout();
+                .withCustomizer(builder -> builder.executor(executor).version(HttpClient.Version.HTTP_1_1))
+                .build(connection));
+        this.readTimeout = readTimeout;
     }
 
     @Override
@@ -50,7 +51,7 @@ final class JdkCallSender implements CallSender {
                         request.getMethod().name(),
                         body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
         request.getHeaders().forEach((name, values) -> values.forEach(value -> addHeader(builder, name, value)));
-        if (!request.getHeaders().containsHeader(HttpHeaders.ACCEPT_ENCODING)) {
+        if (!Headers.contains(request.getHeaders(), HttpHeaders.ACCEPT_ENCODING)) {
             builder.header(HttpHeaders.ACCEPT_ENCODING, "gzip, deflate");
         }
         try {
@@ -93,8 +94,8 @@ final class JdkCallSender implements CallSender {
         String encoding = response.body().length == 0 ? null : headers.getFirst(HttpHeaders.CONTENT_ENCODING);
         boolean gzip = "gzip".equalsIgnoreCase(encoding);
         if (gzip || "deflate".equalsIgnoreCase(encoding)) {
-            headers.remove(HttpHeaders.CONTENT_ENCODING);
-            headers.remove(HttpHeaders.CONTENT_LENGTH);
+            Headers.remove(headers, HttpHeaders.CONTENT_ENCODING);
+            Headers.remove(headers, HttpHeaders.CONTENT_LENGTH);
             body = gzip ? new GZIPInputStream(body) : new InflaterInputStream(body);
         }
         HttpStatusCode status = HttpStatusCode.valueOf(response.statusCode());

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import io.distlock.txn.autoconfigure.http.CallTransports;
+import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import java.net.http.HttpClient;
@@ -37,7 +37,7 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
         ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> decorated = settings -> {
             ClientHttpRequestFactory factory = builder.build(settings);
             return new BranchRequestFactory(
-                    factory, new CallTransports<>(clients, settings, senders, sender(factory)), clients);
+                    factory, HttpClientTransports.create(clients, settings, senders, sender(factory)), clients);
         };
         return decorated;
     }
@@ -46,7 +46,7 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
         // The default pools of Apache HttpClient and Jetty are small, and calls that wait for a row would fill them.
         if (!(builder instanceof SimpleClientHttpRequestFactoryBuilder)
                 && beans.isBootDefault(name, ClientHttpRequestFactoryBuilderCustomizer.class)) {
-            return JdkCallSender::new;
+            return settings -> new JdkCallSender(settings.withReadTimeout(null), settings.readTimeout());
         }
         if (!(builder instanceof JdkClientHttpRequestFactoryBuilder jdk)) {
             return settings -> sender(builder.build(settings));

@@ -19,7 +19,7 @@ import org.springframework.web.client.RestClient;
  * Adds a {@link BranchInterceptor} to {@link RestClient} builders, and a {@link StreamingRequestFactory} to each client at its first
  * request. Spring has no API for the latter. If its private fields change, calls still join, but all request bodies are buffered.
  */
-final class RestClients {
+public final class RestClients {
 
     static final String CLIENT = "org.springframework.web.client.DefaultRestClient";
     static final String REQUEST = CLIENT + "$DefaultRequestBodyUriSpec";
@@ -29,7 +29,7 @@ final class RestClients {
     private RestClients() {}
 
     /** Puts the interceptor first in the chain, where the URI still has the service name, unless the chain has one like it. */
-    static RestClient.Builder attach(RestClient.Builder builder, BranchInterceptor interceptor) {
+    public static RestClient.Builder attach(RestClient.Builder builder, BranchInterceptor interceptor) {
         return builder.requestInterceptors(interceptor::addTo).defaultRequest(request -> {
             if (FIELDS != null && FIELDS.client().getDeclaringClass().isInstance(request)) {
                 prepare(FIELDS, (RestClient) read(FIELDS.client(), request), interceptor);
@@ -51,7 +51,8 @@ final class RestClients {
         // without
         // interceptors does, and restores an interceptor that the application removed.
         interceptor.restored().addTo(chain);
-        var buffering = (BiPredicate<URI, HttpMethod>) ReflectionUtils.getField(fields.buffering(), client);
+        Field predicate = fields.buffering();
+        var buffering = predicate == null ? null : (BiPredicate<URI, HttpMethod>) ReflectionUtils.getField(predicate, client);
         ReflectionUtils.setField(
                 fields.intercepting(),
                 client,
@@ -66,7 +67,7 @@ final class RestClients {
     }
 
     /** @param client refers from a request to its client, which declares the other fields */
-    private record Fields(Field client, Field factory, Field buffering, Field intercepting) {
+    private record Fields(Field client, Field factory, @Nullable Field buffering, Field intercepting) {
 
         static @Nullable Fields find() {
             try {
@@ -74,10 +75,10 @@ final class RestClients {
                 Fields fields = new Fields(
                         ClassUtils.forName(REQUEST, type.getClassLoader()).getDeclaredField("this$0"),
                         type.getDeclaredField("clientRequestFactory"),
-                        type.getDeclaredField("bufferingPredicate"),
+                        ReflectionUtils.findField(type, "bufferingPredicate"), // since Spring Framework 7
                         type.getDeclaredField(StreamingRequestFactory.FIELD));
-                return Stream.of(fields.client, fields.factory, fields.buffering, fields.intercepting)
-                                .allMatch(Field::trySetAccessible)
+                return Stream.<@Nullable Field>of(fields.client, fields.factory, fields.buffering, fields.intercepting)
+                                .allMatch(field -> field == null || field.trySetAccessible())
                         ? fields
                         : null;
             } catch (ReflectiveOperationException e) {

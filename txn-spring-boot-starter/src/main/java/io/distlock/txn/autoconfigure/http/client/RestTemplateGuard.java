@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.springframework.util.ClassUtils;
 import java.lang.reflect.Field;
 import java.net.URI;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.springframework.web.client.RestTemplate;
  * request passes its initializers before it reads the interceptors, so restoring them here under a lock is thread-safe.
  */
 @SuppressWarnings("removal") // applications still use RestTemplate
-final class RestTemplateGuard implements ClientHttpRequestInitializer {
+public final class RestTemplateGuard implements ClientHttpRequestInitializer {
 
     static final String ACCESSOR = "org.springframework.http.client.support.InterceptingHttpAccessor";
 
@@ -29,6 +30,9 @@ final class RestTemplateGuard implements ClientHttpRequestInitializer {
     /** Without it, calls still join, but all request bodies are buffered. */
     private static final @Nullable Field INTERCEPTING =
             ReflectionUtils.findField(RestTemplate.class, StreamingRequestFactory.FIELD);
+
+    /** Spring Framework 6 has no such predicate. */
+    private static final boolean CAN_BUFFER = ClassUtils.hasMethod(RestTemplate.class, "getBufferingPredicate");
 
     private final RestTemplate template;
     private final BranchInterceptor restored;
@@ -40,7 +44,7 @@ final class RestTemplateGuard implements ClientHttpRequestInitializer {
     }
 
     /** Puts the interceptor first in the chain, where the URI still has the service name, unless the chain has one like it. */
-    static void attach(RestTemplate candidate, BranchInterceptor interceptor) {
+    public static void attach(RestTemplate candidate, BranchInterceptor interceptor) {
         RestTemplate template =
                 AopProxyUtils.getSingletonTarget(candidate) instanceof RestTemplate target ? target : candidate;
         interceptor.addTo(template.getInterceptors());
@@ -85,7 +89,7 @@ final class RestTemplateGuard implements ClientHttpRequestInitializer {
     }
 
     private boolean buffers(URI uri, HttpMethod method) {
-        BiPredicate<URI, HttpMethod> predicate = template.getBufferingPredicate();
+        BiPredicate<URI, HttpMethod> predicate = CAN_BUFFER ? template.getBufferingPredicate() : null;
         return predicate != null && predicate.test(uri, method);
     }
 }

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.springframework.http.client.BufferingClientHttpRequestFactory;
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,7 +36,7 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
             ClientHttpRequestFactory factory,
             List<ClientHttpRequestInterceptor> interceptors,
             BiPredicate<URI, HttpMethod> buffering) {
-        super(factory, interceptors, buffering);
+        super(factory, interceptors);
         this.interceptors = interceptors;
         this.buffering = buffering;
     }
@@ -46,14 +48,20 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
                 && !buffering.test(uri, method)
                 && only.admitsDirectly(method, uri);
         if (!isDirect) {
-            return super.createRequest(uri, method, factory);
+            return intercepted(uri, method, factory);
         }
         try {
             return new DirectRequest(factory.createRequest(uri, method));
         } catch (IOException e) {
             // This method cannot throw it. The intercepted request calls the factory again when it is executed.
-            return super.createRequest(uri, method, factory);
+            return intercepted(uri, method, factory);
         }
+    }
+
+    /** Tests the predicate with the final URI, as Spring does. */
+    private ClientHttpRequest intercepted(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
+        return super.createRequest(uri, method, (target, verb) ->
+                (buffering.test(target, verb) ? new BufferingClientHttpRequestFactory(factory) : factory).createRequest(target, verb));
     }
 
     /** Removes a context that the application copied from an incoming request, as the interceptor does. */
@@ -61,7 +69,7 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
 
         @Override
         public ClientHttpResponse execute() throws IOException {
-            delegate.getHeaders().remove(RemoteHeaders.CONTEXT);
+            Headers.remove(delegate.getHeaders(), RemoteHeaders.CONTEXT);
             return delegate.execute();
         }
 

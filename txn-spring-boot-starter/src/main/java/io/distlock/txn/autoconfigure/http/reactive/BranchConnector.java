@@ -16,7 +16,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Sends calls within transactions through {@link CallTransports}, and all other requests through the client's connector. Thread-safe. */
-record BranchConnector(ClientHttpConnector delegate, CallTransports<ClientHttpConnector> connectors)
+public record BranchConnector(ClientHttpConnector delegate, CallTransports<ClientHttpConnector> connectors)
         implements ClientHttpConnector {
 
     @Override

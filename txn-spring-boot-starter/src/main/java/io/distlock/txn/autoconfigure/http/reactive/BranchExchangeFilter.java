@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
@@ -21,7 +22,7 @@ import reactor.util.context.ContextView;
  * Makes requests to configured services branches of a transaction: that of the thread which called the client, else that of the Reactor
  * context, else that of the thread which subscribes. Each subscription is a branch. Thread-safe.
  */
-final class BranchExchangeFilter implements ExchangeFilterFunction {
+public final class BranchExchangeFilter implements ExchangeFilterFunction {
 
     /** Attribute of a request: the transaction of the thread that called the client. */
     private static final String TRANSACTION = Transaction.class.getName();
@@ -33,13 +34,13 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
     private final Optional<String> optInClient;
 
     /** @param optInClient see {@link OutgoingRequest} */
-    BranchExchangeFilter(Supplier<BranchCaller> caller, Optional<String> optInClient) {
+    public BranchExchangeFilter(Supplier<BranchCaller> caller, Optional<String> optInClient) {
         this.caller = caller;
         this.optInClient = optInClient;
     }
 
     /** Becomes the first filter, which sees the service name before a load balancer replaces it, unless the builder has one like it. */
-    WebClient.Builder addTo(WebClient.Builder builder) {
+    public WebClient.Builder addTo(WebClient.Builder builder) {
         return builder.filters(filters -> {
             if (filters.stream().noneMatch(BranchExchangeFilter.class::isInstance)) {
                 filters.add(0, this);
@@ -56,9 +57,9 @@ final class BranchExchangeFilter implements ExchangeFilterFunction {
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         return Mono.deferContextual(context -> {
-            ClientRequest clean = request.headers().containsHeader(RemoteHeaders.CONTEXT)
+            ClientRequest clean = Headers.contains(request.headers(), RemoteHeaders.CONTEXT)
                     ? ClientRequest.from(request)
-                            .headers(headers -> headers.remove(RemoteHeaders.CONTEXT))
+                            .headers(headers -> Headers.remove(headers, RemoteHeaders.CONTEXT))
                             .build()
                     : request;
             return open(request, context)

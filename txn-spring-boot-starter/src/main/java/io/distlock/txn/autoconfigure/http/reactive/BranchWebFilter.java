@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.txn.Transaction;
@@ -74,7 +75,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                     .ifPresent(observed -> observed.setPathPattern(IncomingBranches.PATH_PATTERN));
             return serve(exchange, path);
         }
-        List<String> contexts = exchange.getRequest().getHeaders().getOrEmpty(RemoteHeaders.CONTEXT);
+        List<String> contexts = Headers.values(exchange.getRequest().getHeaders(), RemoteHeaders.CONTEXT);
         return contexts.isEmpty() ? chain.filter(exchange) : join(exchange, chain, contexts);
     }
 
@@ -85,7 +86,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                         return branches.serve(
                                 request.getMethod().name(),
                                 path,
-                                request.getHeaders().getOrEmpty(RemoteHeaders.COMMAND));
+                                Headers.values(request.getHeaders(), RemoteHeaders.COMMAND));
                     }
                 }))
                 .flatMap(result -> {
@@ -158,7 +159,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                 request.getMethod().name(),
                 request.getPath().value(),
                 () -> exchange.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE),
-                request.getHeaders().getOrEmpty(RemoteHeaders.WRITES));
+                Headers.values(request.getHeaders(), RemoteHeaders.WRITES));
         return branches.perform(branch, incoming, () -> {
             BranchThread thread = BranchThread.of(exchange);
             CompletableFuture<?> handled = chain.filter(exchange)

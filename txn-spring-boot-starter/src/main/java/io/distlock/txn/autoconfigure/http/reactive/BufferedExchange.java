@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import java.util.List;
 import java.util.Map;
 import org.springframework.core.ResolvableType;
@@ -70,7 +71,7 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
     }
 
     private boolean is(MediaType type) {
-        List<String> given = request.getHeaders().getOrEmpty("Content-Type");
+        List<String> given = Headers.values(request.getHeaders(), "Content-Type");
         return given.size() == 1 && type.isCompatibleWith(MediaType.parseMediaType(given.get(0)));
     }
 }

@@ -1,22 +1,17 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.CallTransports;
+import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import java.net.http.HttpClient;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.http.client.HttpClientSettings;
-import org.springframework.boot.http.client.JdkHttpClientBuilder;
 import org.springframework.boot.http.client.autoconfigure.reactive.ClientHttpConnectorBuilderCustomizer;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
 import org.springframework.boot.http.client.reactive.JdkClientHttpConnectorBuilder;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.client.reactive.ClientHttpConnector;
-import org.springframework.http.client.reactive.JdkClientHttpConnector;
-import reactor.core.publisher.Mono;
 
 /** Makes clients that Spring Boot builds use {@link BranchConnector}. Beans of a more specific type stay as they are. Thread-safe. */
 record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBeans beans)
@@ -39,7 +34,7 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
         Function<HttpClientSettings, ClientHttpConnector> connectors = connectors(builder, name);
         ClientHttpConnectorBuilder<ClientHttpConnector> decorated = settings -> {
             ClientHttpConnector connector = builder.build(settings);
-            return new BranchConnector(connector, new CallTransports<>(clients, settings, connectors, connector));
+            return new BranchConnector(connector, HttpClientTransports.create(clients, settings, connectors, connector));
         };
         return decorated;
     }
@@ -48,27 +43,11 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
             ClientHttpConnectorBuilder<?> builder, String name) {
         // A default pool can be small, and calls that wait for a row would fill it.
         if (beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class)) {
-            return this::pooledConnector;
+            return settings -> PooledConnector.create(clients.get(), settings.withReadTimeout(null), settings.readTimeout());
         }
         if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
             return builder::build;
         }
         return jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER))::build;
-    }
-
-    /** Has the settings of Spring Boot's default connector, but starts no thread for each response. */
-    private ClientHttpConnector pooledConnector(HttpClientSettings settings) {
-        HttpClient client = new JdkHttpClientBuilder()
-                .withCustomizer(builder -> builder.version(HttpClient.Version.HTTP_1_1))
-                .build(settings.withReadTimeout(null));
-        JdkClientHttpConnector connector =
-                new JdkClientHttpConnector(clients.get().pooled(client));
-        Optional.ofNullable(settings.readTimeout()).ifPresent(connector::setReadTimeout);
-        return (method, uri, callback) -> connector.connect(method, uri, request -> {
-            // This connector cannot decompress responses.
-            request.beforeCommit(
-                    () -> Mono.fromRunnable(() -> request.getHeaders().remove(HttpHeaders.ACCEPT_ENCODING)));
-            return callback.apply(request);
-        });
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import org.springframework.context.annotation.Configuration;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import java.util.Optional;
@@ -24,10 +25,15 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
     }
 
     /** For applications without Spring Boot's client module, which applies the customizers to groups. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(WebClientHttpServiceGroupConfigurer.class)
+    static class Groups {
+
     @Bean
     WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
         return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
                         () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
                 .addTo(builder));
+    }
     }
 }

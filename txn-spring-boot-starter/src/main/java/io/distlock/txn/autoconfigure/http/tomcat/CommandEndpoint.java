@@ -1,5 +1,10 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ClassUtils;
+import java.util.concurrent.locks.Lock;
+import java.util.Objects;
+import java.lang.reflect.Method;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -38,6 +43,9 @@ public final class CommandEndpoint extends NioEndpoint {
     private static final int COMMAND_THREADS_MAX = 200;
 
     private static final int IDLE_SECONDS = 30;
+
+    /** Its return type differs between Tomcat 10 and 11. */
+    private static final Method GET_LOCK = ClassUtils.getMethod(SocketWrapperBase.class, "getLock");
 
     private final AtomicInteger unclassified = new AtomicInteger();
     private final ThreadLocal<Boolean> servingCommand = ThreadLocal.withInitial(() -> false);
@@ -139,11 +147,11 @@ public final class CommandEndpoint extends NioEndpoint {
 
     /** A request can hold the lock of its connection for long, and the few classifiers must remain free for commands. */
     private void classifyWithoutWaiting(SocketWrapperBase<NioChannel> socket, SocketEvent event, Threads started) {
-        if (socket.getLock().tryLock()) {
+        if (lock(socket).tryLock()) {
             try {
                 classify(socket, event, started);
             } finally {
-                socket.getLock().unlock();
+                lock(socket).unlock();
             }
             return;
         }
@@ -155,7 +163,7 @@ public final class CommandEndpoint extends NioEndpoint {
     }
 
     private void classify(SocketWrapperBase<NioChannel> socket, SocketEvent event, Threads started) {
-        socket.getLock().lock();
+        lock(socket).lock();
         try {
             if (socket.getCurrentProcessor() != null) {
                 process(socket, event, true); // continues a request, as the completion of an asynchronous one does
@@ -168,7 +176,7 @@ public final class CommandEndpoint extends NioEndpoint {
             getLog().debug("The connection ended before its next request", e);
             process(socket, SocketEvent.DISCONNECT, false);
         } finally {
-            socket.getLock().unlock();
+            lock(socket).unlock();
             unclassified.decrementAndGet();
         }
     }
@@ -216,6 +224,10 @@ public final class CommandEndpoint extends NioEndpoint {
         if (!super.processSocket(socket, event, inPool)) {
             socket.close();
         }
+    }
+
+    private static Lock lock(SocketWrapperBase<NioChannel> socket) {
+        return (Lock) Objects.requireNonNull(ReflectionUtils.invokeMethod(GET_LOCK, socket));
     }
 
     private ThreadFactory named(String prefix) {

@@ -1,5 +1,9 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
+import org.springframework.web.util.UriUtils;
+import java.nio.charset.StandardCharsets;
+import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.Http11NioProtocol;
 
 /** Tomcat's default protocol with a {@link CommandEndpoint}. Public because Tomcat creates it by name. */
@@ -7,6 +11,18 @@ public final class CommandProtocol extends Http11NioProtocol {
 
     public CommandProtocol() {
         super(new CommandEndpoint());
+    }
+
+    /** Returns the name of the protocol to use in place of the configured one. */
+    public static String replacing(String configured) {
+        return configured.equals(Http11NioProtocol.class.getName()) ? CommandProtocol.class.getName() : configured;
+    }
+
+    /** Reserves threads for the commands below a context path, if the connector has this protocol. */
+    public static void reserveThreads(Connector connector, String contextPath) {
+        if (connector.getProtocolHandler() instanceof CommandProtocol protocol) {
+            protocol.reserveThreadsFor(UriUtils.encodePath(contextPath + IncomingBranches.PATH, StandardCharsets.UTF_8));
+        }
     }
 
     /** Sets the encoded path prefix of commands, including the context path. */

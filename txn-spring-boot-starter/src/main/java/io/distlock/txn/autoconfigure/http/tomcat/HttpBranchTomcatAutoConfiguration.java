@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import org.apache.tomcat.util.net.SocketWrapperBase;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
-import java.nio.charset.StandardCharsets;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
@@ -27,19 +27,12 @@ public final class HttpBranchTomcatAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "httpBranchTomcatCustomizer")
     @RegisterReflection(
-            classes = {CommandProtocol.class, CommandEndpoint.class},
+            classes = {CommandProtocol.class, CommandEndpoint.class, SocketWrapperBase.class},
             memberCategories = {MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS, MemberCategory.INVOKE_PUBLIC_METHODS})
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> httpBranchTomcatCustomizer() {
         return factory -> {
-            if (factory.getProtocol().equals(Http11NioProtocol.class.getName())) {
-                factory.setProtocol(CommandProtocol.class.getName());
-            }
-            factory.addConnectorCustomizers(connector -> {
-                if (connector.getProtocolHandler() instanceof CommandProtocol protocol) {
-                    protocol.reserveThreadsFor(UriUtils.encodePath(
-                            factory.getContextPath() + IncomingBranches.PATH, StandardCharsets.UTF_8));
-                }
-            });
+            factory.setProtocol(CommandProtocol.replacing(factory.getProtocol()));
+            factory.addConnectorCustomizers(connector -> CommandProtocol.reserveThreads(connector, factory.getContextPath()));
         };
     }
 }

@@ -24,7 +24,7 @@ import org.springframework.mock.http.client.MockClientHttpRequest;
 
 class JdkCallSenderTests {
 
-    private final JdkCallSender sender = new JdkCallSender(HttpClientSettings.defaults());
+    private final JdkCallSender sender = new JdkCallSender(HttpClientSettings.defaults(), null);
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     JdkCallSenderTests() throws IOException {}

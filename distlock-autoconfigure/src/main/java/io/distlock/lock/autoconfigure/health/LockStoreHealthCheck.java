@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.health;
 
+import io.distlock.spring.health.HealthReport;
+import io.distlock.spring.health.HealthCheck;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.engine.LocalLock;
 import io.distlock.lock.engine.LockEngine;
@@ -8,11 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
 
 /** Asks one store for a sign of life, and shows what this process holds there. */
-final class LockStoreHealthIndicator extends AbstractHealthIndicator {
+final class LockStoreHealthCheck implements HealthCheck {
 
     private static final int ANSWER_SECONDS_MAX = 5;
 
@@ -21,32 +21,36 @@ final class LockStoreHealthIndicator extends AbstractHealthIndicator {
     private final RenewalLog renewals;
 
     /** @param engines gives the engine of the store, and starts it if need be */
-    LockStoreHealthIndicator(String store, Supplier<LockEngine> engines, RenewalLog renewals) {
-        super("Lock store '%s' is unavailable".formatted(store));
+    LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals) {
         this.store = store;
         this.engines = engines;
         this.renewals = renewals;
     }
 
     @Override
-    protected void doHealthCheck(Health.Builder builder) throws Exception {
+    public String failureMessage() {
+        return "Lock store '%s' is unavailable".formatted(store);
+    }
+
+    @Override
+    public void run(HealthReport report) throws Exception {
         LockEngine engine = engines.get();
         List<LocalLock> locks = engine.locks();
-        builder.withDetail("store", engine.store().name())
+        report.withDetail("store", engine.store().name())
                 .withDetail(
                         "held",
                         locks.stream().filter(lock -> lock.holder().isPresent()).count())
                 .withDetail(
                         "waiters", locks.stream().mapToInt(LocalLock::waiters).sum());
-        renewals.lastRenewal(store).ifPresent(at -> builder.withDetail("lastRenewal", at));
-        renewals.lastFailure(store).ifPresent(failure -> builder.withDetail("lastRenewalFailure", failure.at())
+        renewals.lastRenewal(store).ifPresent(at -> report.withDetail("lastRenewal", at));
+        renewals.lastFailure(store).ifPresent(failure -> report.withDetail("lastRenewalFailure", failure.at())
                 .withDetail("lastRenewalFailureLock", failure.key().id())
                 .withDetail("lastRenewalFailureMessage", failure.message()));
         answer(engine.store().ping());
-        builder.up();
+        report.up();
         List<String> warnings = warnings(engine);
         if (!warnings.isEmpty()) {
-            builder.withDetail("warnings", warnings);
+            report.withDetail("warnings", warnings);
         }
     }
 

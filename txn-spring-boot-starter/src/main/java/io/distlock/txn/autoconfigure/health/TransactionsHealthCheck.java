@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.health;
 
+import io.distlock.spring.health.HealthReport;
+import io.distlock.spring.health.HealthCheck;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.RunningEngine;
@@ -12,30 +14,32 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
 
 /**
  * Asks each decision log in use for a sign of life, and shows what recovery saw last. Branches in doubt are a detail: a restart, which
  * DOWN may lead to, does not help them.
  */
-final class TransactionsHealthIndicator extends AbstractHealthIndicator {
+public final class TransactionsHealthCheck implements HealthCheck {
 
     private static final int PING_SECONDS_MAX = 5;
 
     private final TransactionEngines engines;
     private final Supplier<List<HealthDetails>> more;
 
-    TransactionsHealthIndicator(TransactionEngines engines, Supplier<List<HealthDetails>> more) {
-        super("A decision log does not respond");
+    public TransactionsHealthCheck(TransactionEngines engines, Supplier<List<HealthDetails>> more) {
         this.engines = engines;
         this.more = more;
     }
 
     @Override
-    protected void doHealthCheck(Health.Builder builder) throws InterruptedException {
-        builder.up();
-        more.get().forEach(one -> one.details().forEach(builder::withDetail));
+    public String failureMessage() {
+        return "A decision log does not respond";
+    }
+
+    @Override
+    public void run(HealthReport report) throws InterruptedException {
+        report.up();
+        more.get().forEach(one -> one.details().forEach(report::withDetail));
         for (RunningEngine engine : engines.started()) {
             Map<String, Object> details = details(engine);
             try {
@@ -44,13 +48,13 @@ final class TransactionsHealthIndicator extends AbstractHealthIndicator {
                 Thread.currentThread().interrupt();
                 throw e;
             } catch (ExecutionException e) {
-                builder.down();
+                report.down();
                 details.put("error", String.valueOf(e.getCause()));
             } catch (TimeoutException e) {
-                builder.down();
+                report.down();
                 details.put("error", "No response within %d s".formatted(PING_SECONDS_MAX));
             }
-            builder.withDetail(engine.name(), details);
+            report.withDetail(engine.name(), details);
         }
     }
 

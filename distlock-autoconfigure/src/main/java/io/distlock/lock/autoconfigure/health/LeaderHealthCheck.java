@@ -1,24 +1,24 @@
 package io.distlock.lock.autoconfigure.health;
 
+import io.distlock.spring.health.HealthReport;
+import io.distlock.spring.health.HealthCheck;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.leader.LeaderElector;
 import java.util.Map;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
 
 /** Shows who leads; always up, as a process that does not lead is as well as one that does. */
-final class LeaderHealthIndicator extends AbstractHealthIndicator {
+final class LeaderHealthCheck implements HealthCheck {
 
     private final LeaderElectors electors;
 
-    LeaderHealthIndicator(LeaderElectors electors) {
+    LeaderHealthCheck(LeaderElectors electors) {
         this.electors = electors;
     }
 
     @Override
-    protected void doHealthCheck(Health.Builder builder) {
-        electors.all().forEach((name, elector) -> builder.withDetail(name, details(elector)));
-        builder.up();
+    public void run(HealthReport report) {
+        electors.all().forEach((name, elector) -> report.withDetail(name, details(elector)));
+        report.up();
     }
 
     private static Map<String, Object> details(LeaderElector elector) {

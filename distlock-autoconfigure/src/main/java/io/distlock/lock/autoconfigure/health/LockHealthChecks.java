@@ -1,0 +1,68 @@
+package io.distlock.lock.autoconfigure.health;
+
+import io.distlock.lock.interceptor.DistributedLockValidator;
+import java.util.LinkedHashMap;
+import io.distlock.spring.health.HealthReport;
+import io.distlock.spring.health.HealthChecks;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.lock.autoconfigure.LockEngines;
+import io.distlock.lock.autoconfigure.leader.LeaderElectors;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * A component for each store that annotations name or code has asked for, whatever these are at the moment, and one for the electors of
+ * leaders. A store of an annotation is asked for a sign of life before its first lock, which starts its engine. The default store of an
+ * application that has asked for no lock is left alone, and so {@code UNKNOWN}.
+ */
+public final class LockHealthChecks implements HealthChecks {
+
+    private static final String LEADERS = "leader-election";
+    private static final Set<String> DEFAULT = Set.of("");
+
+    private final LockEngines engines;
+    private final RenewalLog renewals;
+    private final ObjectProvider<LeaderElectors> electors;
+    private final ObjectProvider<DistributedLockValidator> annotations;
+
+    public LockHealthChecks(
+            LockEngines engines,
+            RenewalLog renewals,
+            ObjectProvider<LeaderElectors> electors,
+            ObjectProvider<DistributedLockValidator> annotations) {
+        this.engines = engines;
+        this.renewals = renewals;
+        this.electors = electors;
+        this.annotations = annotations;
+    }
+
+    @Override
+    public Map<String, HealthCheck> components() {
+        Map<String, HealthCheck> components = new LinkedHashMap<>(stores());
+        LeaderElectors present = electors.getIfAvailable();
+        if (present != null && !present.all().isEmpty()) {
+            components.put(LEADERS, new LeaderHealthCheck(present));
+        }
+        return components;
+    }
+
+    private Map<String, HealthCheck> stores() {
+        Set<String> annotated = Optional.ofNullable(annotations.getIfAvailable())
+                .map(DistributedLockValidator::stores)
+                .orElse(Set.of());
+        Map<String, HealthCheck> checks = new TreeMap<>();
+        engines.inUse(annotated)
+                .forEach(store -> checks.put(store, new LockStoreHealthCheck(store, () -> engines.engine(store), renewals)));
+        if (checks.isEmpty()) {
+            engines.inUse(DEFAULT).forEach(store -> checks.put(store, LockHealthChecks::unused));
+        }
+        return checks;
+    }
+
+    private static void unused(HealthReport report) {
+        report.withDetail("reason", "No lock has been requested yet");
+    }
+}
