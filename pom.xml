@@ -53,6 +53,7 @@
     <module>starters/distlock-zookeeper-spring-boot-starter</module>
     <module>distlock-spring-boot-starter</module>
     <module>starters/consensus-spring-boot-starter</module>
+    <module>modules/distlock-spring-boot3</module>
     <module>modules/distlock-bom</module>
   </modules>
 
@@ -81,6 +82,8 @@
 
     <!-- -Dspring-boot.version=4.0.9 builds and tests against the older line -->
     <spring-boot.version>4.2.0</spring-boot.version>
+    <!-- for the adapter distlock-spring-boot3 and its tests -->
+    <spring-boot3.version>3.5.16</spring-boot3.version>
 
     <!-- a fork lives for seconds: the optimizing compiler costs more than it gives; half of the processor time of the tests -->
     <short-lived.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short-lived.jvm>
@@ -178,6 +181,11 @@
       <dependency>
         <groupId>io.distlock</groupId>
         <artifactId>distlock-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>distlock-spring-boot3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

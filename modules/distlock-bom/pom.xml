@@ -45,6 +45,11 @@
       </dependency>
       <dependency>
         <groupId>io.distlock</groupId>
+        <artifactId>distlock-spring-boot3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
         <artifactId>distlock-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>

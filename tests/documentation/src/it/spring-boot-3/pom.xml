@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Applications on Spring Boot 3.5: each starter must name the supported versions, and the recipe of docs/spring-boot-3.md must work. -->
+<!-- Applications on Spring Boot 3.5: each starter must name the missing adapter, and the recipe of docs/spring-boot-3.md must work. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

@@ -14,10 +14,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class StarterTests {
 
     private static final String MESSAGE =
-            "The distlock starters support Spring Boot 4.0 to 4.2, but this application runs on Spring Boot 3.5.";
+            "The distlock starters need the adapter distlock-spring-boot3 on Spring Boot 3.5.";
 
     @Test
-    void startupFailureNamesTheSupportedVersions(CapturedOutput output) {
+    void startupFailureNamesTheAdapter(CapturedOutput output) {
         assertThatRuntimeException()
                 .isThrownBy(() -> SpringApplication.run(Application.class))
                 .withMessageStartingWith(MESSAGE)

@@ -1,5 +1,6 @@
 package io.distlock.spring;
 
+import org.springframework.util.ClassUtils;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -7,12 +8,14 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
 
 /**
- * Stops an application on Spring Boot 3 or earlier, before a missing class does.
+ * Stops an application whose Spring Boot version and adapter do not match, before a missing class does.
  *
- * <p>This class may use only types that those versions have too. It listens to the first event whose failure Spring Boot passes to the
+ * <p>This class may use only types that all versions have. It listens to the first event whose failure Spring Boot passes to the
  * failure analyzers.
  */
 final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+
+    private static final String ADAPTER = "io.distlock.boot3.SpringBoot3AutoConfiguration";
 
     @Override
     public int getOrder() {
@@ -21,17 +24,31 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
 
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-        check(SpringBootVersion.getVersion());
+        check(SpringBootVersion.getVersion(), ClassUtils.isPresent(ADAPTER, event.getSpringApplication().getClassLoader()));
     }
 
     /** Accepts newer and unknown versions, which may work. */
-    static void check(@Nullable String version) {
-        if (version != null && version.matches("[1-3]\\..*")) {
+    static void check(@Nullable String version, boolean adapter) {
+        if (version == null || !version.matches("\\d+\\..*")) {
+            return;
+        }
+        if (version.startsWith("3.5.")) {
+            if (!adapter) {
+                throw new ConfigurationException(
+                        "The distlock starters need the adapter distlock-spring-boot3 on Spring Boot %s.".formatted(version),
+                        "Add the dependency io.distlock:distlock-spring-boot3, as described in docs/spring-boot-3.md.");
+            }
+        } else if (version.matches("[1-3]\\..*")) {
             throw new ConfigurationException(
-                    "The distlock starters support Spring Boot 4.0 to 4.2, but this application runs on Spring Boot %s."
+                    "The distlock starters support Spring Boot 3.5 and 4.0 to 4.2, but this application runs on Spring Boot %s."
                             .formatted(version),
-                    "Upgrade to Spring Boot 4, or remove the distlock starters. On Spring Boot 3.5, use distlock-core for"
-                            + " locks and ShedLock jobs, as described in docs/spring-boot-3.md.");
+                    "Upgrade Spring Boot, or replace the starters with distlock-core, as described in docs/spring-boot-3.md.");
+        } else if (adapter) {
+            throw new ConfigurationException(
+                    "The adapter distlock-spring-boot3 is for Spring Boot 3.5, but this application runs on Spring Boot %s."
+                            .formatted(version),
+                    "Remove the adapter. If Gradle has upgraded Spring Boot unintentionally, import Spring Boot's BOM with"
+                            + " enforcedPlatform, or apply the io.spring.dependency-management plugin.");
         }
     }
 }

@@ -14,10 +14,10 @@ import org.springframework.boot.SpringApplication;
 class SpringBootVersionCheckTests {
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.7.18", "3.0.0-M1", "3.5.16"})
+    @ValueSource(strings = {"2.7.18", "3.0.0-M1", "3.4.9"})
     void olderVersionIsRejected(String version) {
         assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> SpringBootVersionCheck.check(version))
+                .isThrownBy(() -> SpringBootVersionCheck.check(version, true))
                 .withMessageContainingAll("4.0 to 4.2", version);
     }
 
@@ -25,7 +25,22 @@ class SpringBootVersionCheckTests {
     @NullSource
     @ValueSource(strings = {"4.0.0", "4.3.0-SNAPSHOT", "10.0.0", "unknown"})
     void otherVersionsAreAccepted(String version) {
-        assertThatNoException().isThrownBy(() -> SpringBootVersionCheck.check(version));
+        assertThatNoException().isThrownBy(() -> SpringBootVersionCheck.check(version, false));
+    }
+
+    @Test
+    void springBoot35NeedsTheAdapter() {
+        assertThatNoException().isThrownBy(() -> SpringBootVersionCheck.check("3.5.16", true));
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> SpringBootVersionCheck.check("3.5.16", false))
+                .withMessageContainingAll("need the adapter distlock-spring-boot3", "3.5.16");
+    }
+
+    @Test
+    void springBoot4RejectsTheAdapter() {
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> SpringBootVersionCheck.check("4.2.0", true))
+                .withMessageContainingAll("is for Spring Boot 3.5", "4.2.0");
     }
 
     @Test

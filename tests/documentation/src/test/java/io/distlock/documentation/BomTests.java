@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The bill of materials names every published module. */
 class BomTests {
 
-    private static final Pattern ARTIFACT = Pattern.compile("<artifactId>([a-z-]+)</artifactId>");
+    private static final Pattern ARTIFACT = Pattern.compile("<artifactId>([a-z0-9-]+)</artifactId>");
 
     @Test
     void namesWhatIsPublished() {
