@@ -47,6 +47,13 @@
       </modules>
     </profile>
     <profile>
+      <id>boot3</id>
+      <modules>
+        <module>boot4-class-path</module>
+        <module>boot3-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <id>bench</id>
       <modules>
         <module>benchmarks</module>
