@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.distlock</groupId>
     <artifactId>distlock-tests</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>boot3-tests</artifactId>
