@@ -51,7 +51,8 @@ public final class TransactionMark {
         } catch (SQLException e) {
             throw new SQLException(
                     "The database has ended the transaction while the work was running, after an ignored deadlock or a statement"
-                            + " that commits, such as CREATE TABLE or a procedure with its own transaction. Changes committed that way remain: " + e.getMessage(),
+                            + " that commits, such as CREATE TABLE or a procedure with its own transaction. Changes committed that way remain: "
+                            + e.getMessage(),
                     "40000",
                     e);
         }

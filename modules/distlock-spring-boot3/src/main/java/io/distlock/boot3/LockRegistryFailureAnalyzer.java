@@ -13,7 +13,8 @@ final class LockRegistryFailureAnalyzer extends AbstractFailureAnalyzer<NoSuchBe
 
     static final String REGISTRY = "org.springframework.integration.support.locks.LockRegistry";
     static final String PROBLEM = "distlock provides no LockRegistry bean for Spring Integration 6.";
-    static final String ACTION = "If the application needs one, define its own, use LockManager instead, or upgrade to Spring Boot 4.";
+    static final String ACTION =
+            "If the application needs one, define its own, use LockManager instead, or upgrade to Spring Boot 4.";
 
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable rootFailure, NoSuchBeanDefinitionException cause) {

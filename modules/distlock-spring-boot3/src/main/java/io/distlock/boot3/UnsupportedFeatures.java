@@ -32,7 +32,8 @@ final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrd
         if (beans.containsBeanDefinition(GRPC)) {
             throw new ConfigurationException(
                     "Distributed transactions over gRPC are not supported on Spring Boot 3.5",
-                    "Upgrade to Spring Boot 4. If no gRPC call has to join a transaction, add %s to spring.autoconfigure.exclude.".formatted(GRPC));
+                    "Upgrade to Spring Boot 4. If no gRPC call has to join a transaction, add %s to spring.autoconfigure.exclude."
+                            .formatted(GRPC));
         }
         if (beans.containsBeanDefinition(LOCKS) && lacksLockRegistry(beans)) {
             logger.warn(LockRegistryFailureAnalyzer.PROBLEM + " " + LockRegistryFailureAnalyzer.ACTION);

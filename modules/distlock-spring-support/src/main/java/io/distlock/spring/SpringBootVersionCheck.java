@@ -1,11 +1,11 @@
 package io.distlock.spring;
 
-import org.springframework.util.ClassUtils;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
+import org.springframework.util.ClassUtils;
 
 /**
  * Stops an application whose Spring Boot version and adapter do not match, before a missing class does.
@@ -24,7 +24,9 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
 
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-        check(SpringBootVersion.getVersion(), ClassUtils.isPresent(ADAPTER, event.getSpringApplication().getClassLoader()));
+        check(
+                SpringBootVersion.getVersion(),
+                ClassUtils.isPresent(ADAPTER, event.getSpringApplication().getClassLoader()));
     }
 
     /** Accepts newer and unknown versions, which may work. */
@@ -35,7 +37,8 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
         if (version.startsWith("3.5.")) {
             if (!adapter) {
                 throw new ConfigurationException(
-                        "The distlock starters need the adapter distlock-spring-boot3 on Spring Boot %s.".formatted(version),
+                        "The distlock starters need the adapter distlock-spring-boot3 on Spring Boot %s."
+                                .formatted(version),
                         "Add the dependency io.distlock:distlock-spring-boot3, as described in docs/spring-boot-3.md.");
             }
         } else if (version.matches("[1-3]\\..*")) {

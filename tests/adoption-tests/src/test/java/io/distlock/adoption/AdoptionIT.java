@@ -56,7 +56,8 @@ class AdoptionIT {
 
             // The pen is sold out, after the book was deducted.
             assertThat(post(orderPort, "/orders?id=2&items=book,pen")).isEqualTo(500);
-            assertThat(orders.queryForList("SELECT id FROM purchase", Long.class)).containsExactly(1L);
+            assertThat(orders.queryForList("SELECT id FROM purchase", Long.class))
+                    .containsExactly(1L);
             assertThat(items.queryForList(books, Integer.class)).containsExactly(adopted ? 9 : 8);
 
             // The second item is unknown, after the order of the book was cancelled.

@@ -8,7 +8,11 @@ enum Application {
     ORDER("order", "OrderApplication", "public void place(", "mybatis|druid"),
 
     /** MyBatis and Druid. The configuration of its tests hides the main one. */
-    STOCK("stock", "StockApplication", "public void recall(", "hibernate|jpa|persistence|spring-(boot-)?(data|orm)|feign");
+    STOCK(
+            "stock",
+            "StockApplication",
+            "public void recall(",
+            "hibernate|jpa|persistence|spring-(boot-)?(data|orm)|feign");
 
     private final String service;
     private final String mainClass;

@@ -1,7 +1,5 @@
 package io.distlock.boot3tests;
 
-import org.springframework.asm.Type;
-import org.springframework.asm.AnnotationVisitor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,11 +8,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.springframework.asm.AnnotationVisitor;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.FieldVisitor;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.SpringAsmInfo;
+import org.springframework.asm.Type;
 
 /**
  * What a class file declares and refers to, with internal names.
@@ -71,8 +71,7 @@ record ClassFile(
     private void addConstant(ClassReader reader, byte[] bytes, int offset, char[] buffer) {
         int tag = bytes[offset - 1];
         if (tag == UTF8) {
-            String text = new String(
-                    bytes, offset + 2, reader.readUnsignedShort(offset), StandardCharsets.UTF_8);
+            String text = new String(bytes, offset + 2, reader.readUnsignedShort(offset), StandardCharsets.UTF_8);
             texts.add(text);
             TYPE_IN_DESCRIPTOR.matcher(text).results().forEach(type -> types.add(type.group(1)));
         } else if (tag == CLASS) {
@@ -111,7 +110,8 @@ record ClassFile(
                     }
 
                     @Override
-                    public MethodVisitor visitMethod(int access, String name, String type, String generic, String[] exceptions) {
+                    public MethodVisitor visitMethod(
+                            int access, String name, String type, String generic, String[] exceptions) {
                         return methods;
                     }
                 },

@@ -30,7 +30,8 @@ final class ClassPaths {
     }
 
     static List<Path> tutorial() {
-        return with(read("target/it/tutorial/target/class-path"), Stream.of(Path.of("target/it/tutorial/target/classes")));
+        return with(
+                read("target/it/tutorial/target/class-path"), Stream.of(Path.of("target/it/tutorial/target/classes")));
     }
 
     /** The jars or class folders of the published modules. */

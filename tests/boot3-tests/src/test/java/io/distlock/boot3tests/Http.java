@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 /** Sends requests to an application on this machine. */
 record Http(int port) {
 
-    private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     String url() {
         return "http://127.0.0.1:" + port;
@@ -27,7 +28,10 @@ record Http(int port) {
 
     HttpResponse<String> post(String path, String json) throws IOException, InterruptedException {
         return CLIENT.send(
-                request(path).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(json)).build(),
+                request(path)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json))
+                        .build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 

@@ -20,9 +20,13 @@ final class Linkage {
 
     Set<String> problems(ClassFile file) {
         Set<String> problems = new TreeSet<>();
-        file.types().stream().filter(type -> running.find(type).isEmpty()).forEach(type -> problems.add("uses " + type));
+        file.types().stream()
+                .filter(type -> running.find(type).isEmpty())
+                .forEach(type -> problems.add("uses " + type));
         for (ClassFile.Reference reference : file.references()) {
-            if (running.find(reference.owner()).filter(owner -> !resolves(reference, owner)).isPresent()) {
+            if (running.find(reference.owner())
+                    .filter(owner -> !resolves(reference, owner))
+                    .isPresent()) {
                 problems.add("calls " + reference.owner() + "." + reference.member());
             }
         }
@@ -56,7 +60,8 @@ final class Linkage {
                 && !member.startsWith("<")
                 && files.supertypes(file)
                         .map(supertype -> supertype.members().get(member))
-                        .anyMatch(access -> access != null && !Modifier.isPrivate(access) && !Modifier.isStatic(access));
+                        .anyMatch(
+                                access -> access != null && !Modifier.isPrivate(access) && !Modifier.isStatic(access));
     }
 
     private boolean isAbstract(ClassFile file, String member) {
@@ -70,6 +75,7 @@ final class Linkage {
         String type = text.replace('.', '/');
         return CLASS_NAME.matcher(text).matches()
                 && running.find(type).isEmpty()
-                && (text.startsWith("org.springframework.boot.") || compiled.find(type).isPresent());
+                && (text.startsWith("org.springframework.boot.")
+                        || compiled.find(type).isPresent());
     }
 }

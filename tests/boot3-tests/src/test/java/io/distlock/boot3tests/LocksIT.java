@@ -1,6 +1,5 @@
 package io.distlock.boot3tests;
 
-import io.distlock.devservers.RedisOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -10,13 +9,14 @@ import io.distlock.boot3tests.locks.LockApplication;
 import io.distlock.boot3tests.locks.LockApplication.Work;
 import io.distlock.devservers.FreePorts;
 import io.distlock.devservers.PostgresServer;
+import io.distlock.devservers.RedisOptions;
 import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.RedisServers;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperServer;
-import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
+import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.redis.DistlockRedisAutoConfiguration;
@@ -60,7 +60,8 @@ class LocksIT {
     @BeforeAll
     static void start() {
         redis = resources.add(RedisServer.start());
-        RedisServers nodes = resources.add(RedisServers.start(3, RedisOptions.defaults().withAppendOnly()));
+        RedisServers nodes =
+                resources.add(RedisServers.start(3, RedisOptions.defaults().withAppendOnly()));
         context = resources.run(
                 LockApplication.class,
                 "server.port=" + http.port(),
@@ -68,7 +69,8 @@ class LocksIT {
                 "distlock.store=redis",
                 "spring.data.redis.url=" + redis.uri(),
                 "spring.datasource.url=" + resources.add(PostgresServer.start()).jdbcUrl(),
-                "distlock.zookeeper.connect-string=" + resources.add(ZooKeeperServer.start()).connectString(),
+                "distlock.zookeeper.connect-string="
+                        + resources.add(ZooKeeperServer.start()).connectString(),
                 "distlock.consensus.group=locks",
                 "distlock.consensus.bootstrap=true",
                 "distlock.consensus.nodes.a.url=" + nodes.node(0).uri(),
@@ -98,7 +100,8 @@ class LocksIT {
             assertThat(http.getLater(lock).join().statusCode()).isEqualTo(200);
         });
 
-        Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThatNoException().isThrownBy(() -> method.accept("a", () -> {})));
+        Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThatNoException()
+                .isThrownBy(() -> method.accept("a", () -> {})));
     }
 
     @Test
@@ -110,7 +113,9 @@ class LocksIT {
                     .containsExactly("UP", "UP", "UP", "UP");
             assertThat(JsonPath.<List<String>>read(health, "components.consensus.components.*.status"))
                     .containsExactly("UP", "UP", "UP");
-            assertThat(JsonPath.<Integer>read(http.get("/actuator/health/distlock/redis").body(), "details.waiters")).isZero();
+            assertThat(JsonPath.<Integer>read(
+                            http.get("/actuator/health/distlock/redis").body(), "details.waiters"))
+                    .isZero();
         });
     }
 
@@ -158,11 +163,18 @@ class LocksIT {
     @Test
     void redisson3LocatesItsServer() {
         Config config = new Config();
-        config.setLazyInitialization(true).useSingleServer().setAddress(redis.uri()).setDatabase(5);
+        config.setLazyInitialization(true)
+                .useSingleServer()
+                .setAddress(redis.uri())
+                .setDatabase(5);
         RedissonClient client = Redisson.create(config);
         try {
             redisLocks()
-                    .withBean(RedisConnectionFactory.class, () -> Mockito.mock(RedissonFactory.class, Mockito.withSettings().useConstructor(client)))
+                    .withBean(
+                            RedisConnectionFactory.class,
+                            () -> Mockito.mock(
+                                    RedissonFactory.class,
+                                    Mockito.withSettings().useConstructor(client)))
                     .run(other -> assertLockIsInDatabase(other.getBean(LockManager.class), 5));
         } finally {
             client.shutdown();

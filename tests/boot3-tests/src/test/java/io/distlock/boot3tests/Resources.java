@@ -19,7 +19,9 @@ final class Resources {
     }
 
     ConfigurableApplicationContext run(Class<?> application, String... properties) {
-        return add(SpringApplication.run(application, Stream.of(properties).map(property -> "--" + property).toArray(String[]::new)));
+        return add(SpringApplication.run(
+                application,
+                Stream.of(properties).map(property -> "--" + property).toArray(String[]::new)));
     }
 
     void closeAll() throws Exception {

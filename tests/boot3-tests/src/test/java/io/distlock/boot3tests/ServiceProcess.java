@@ -16,14 +16,17 @@ import org.awaitility.Awaitility;
 /** A Spring Boot application in a JVM of its own, which logs to {@code target/<name>.log}. */
 record ServiceProcess(Process process, Path log) implements AutoCloseable {
 
-    static ServiceProcess launch(String name, String mainClass, List<Path> classPath, String... properties) throws IOException {
+    static ServiceProcess launch(String name, String mainClass, List<Path> classPath, String... properties)
+            throws IOException {
         Path log = Path.of("target", name + ".log");
         List<String> arguments = Stream.concat(
                         Stream.of("spring.application.name=" + name, "server.address=127.0.0.1"), Stream.of(properties))
                 .map(property -> "--" + property)
                 .toList();
         Process process = JavaCommand.of(mainClass)
-                .withClassPath(String.join(File.pathSeparator, classPath.stream().map(Path::toString).toList()))
+                .withClassPath(String.join(
+                        File.pathSeparator,
+                        classPath.stream().map(Path::toString).toList()))
                 .builder(arguments)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -32,7 +35,9 @@ record ServiceProcess(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitStart() throws IOException {
-        Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> !process.isAlive() || output().contains("(process running for"));
+        Awaitility.await()
+                .atMost(TestTimeout.LIMIT)
+                .until(() -> !process.isAlive() || output().contains("(process running for"));
         assertThat(process.isAlive()).as(output()).isTrue();
     }
 

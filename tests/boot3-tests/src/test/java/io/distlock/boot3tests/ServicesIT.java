@@ -85,18 +85,38 @@ class ServicesIT {
         billingProcess = resources.add(ServiceProcess.launch(
                 "billing",
                 BillingApplication.class.getName(),
-                ClassPaths.with(List.of(ClassPaths.TESTS), ClassPaths.boot4().stream().filter(jar -> !jar.toString().contains("grpc"))),
-                service("billing", billing, "spring.main.banner-mode=console", target("shop", shopHttp), target("warehouse", warehouseHttp))));
+                ClassPaths.with(
+                        List.of(ClassPaths.TESTS), ClassPaths.boot4().stream().filter(jar -> !jar.toString()
+                                .contains("grpc"))),
+                service(
+                        "billing",
+                        billing,
+                        "spring.main.banner-mode=console",
+                        target("shop", shopHttp),
+                        target("warehouse", warehouseHttp))));
         kafka.adminTimeout((int) TestTimeout.SECONDS).afterPropertiesSet();
         resources.<AutoCloseable>add(kafka::destroy);
         eureka.awaitStart();
-        warehouse = resources.run(WarehouseApplication.class, boot3Service("warehouse", warehouseHttp, zone,
-                "server.tomcat.threads.max=" + WAREHOUSE_THREADS, "server.tomcat.threads.min-spare=1"));
-        shop = resources.run(ShopApplication.class, boot3Service("shop", shopHttp, zone,
-                "distlock.txn.messages.enabled=true", "spring.kafka.bootstrap-servers=" + kafka.getBrokersAsString()));
+        warehouse = resources.run(
+                WarehouseApplication.class,
+                boot3Service(
+                        "warehouse",
+                        warehouseHttp,
+                        zone,
+                        "server.tomcat.threads.max=" + WAREHOUSE_THREADS,
+                        "server.tomcat.threads.min-spare=1"));
+        shop = resources.run(
+                ShopApplication.class,
+                boot3Service(
+                        "shop",
+                        shopHttp,
+                        zone,
+                        "distlock.txn.messages.enabled=true",
+                        "spring.kafka.bootstrap-servers=" + kafka.getBrokersAsString()));
         checkout = shop.getBean(Checkout.class);
         billingProcess.awaitStart();
-        await().until(() -> !shop.getBean(DiscoveryClient.class).getInstances("warehouse").isEmpty());
+        await().until(() ->
+                !shop.getBean(DiscoveryClient.class).getInstances("warehouse").isEmpty());
     }
 
     @AfterAll
@@ -112,14 +132,16 @@ class ServicesIT {
 
     @Test
     void loadBalancedRestTemplateJoins() {
-        assertJoins("warehouse", "balanced", id -> shop.getBean(RestTemplate.class).postForLocation("http://warehouse/jpa?id={id}", null, id));
+        assertJoins("warehouse", "balanced", id -> shop.getBean(RestTemplate.class)
+                .postForLocation("http://warehouse/jpa?id={id}", null, id));
     }
 
     @Test
     void restTemplateJoinsASpringBoot4Service() throws IOException {
         RestTemplate template = shop.getBean(RestTemplateBuilder.class).build();
 
-        assertJoins("billing", "template", id -> template.postForLocation(billing.url() + "/invoices?id={id}", null, id));
+        assertJoins(
+                "billing", "template", id -> template.postForLocation(billing.url() + "/invoices?id={id}", null, id));
         assertThat(billingProcess.output()).contains("(v4.");
     }
 
@@ -127,14 +149,22 @@ class ServicesIT {
     void restClientJoins() {
         RestClient client = restClient(billing);
 
-        assertJoins("billing", "client", id -> client.post().uri("/invoices?id={id}", id).retrieve().toBodilessEntity());
+        assertJoins(
+                "billing",
+                "client",
+                id -> client.post().uri("/invoices?id={id}", id).retrieve().toBodilessEntity());
     }
 
     @Test
     void webClientJoins() {
-        WebClient client = shop.getBean(WebClient.Builder.class).baseUrl(billing.url()).build();
+        WebClient client =
+                shop.getBean(WebClient.Builder.class).baseUrl(billing.url()).build();
 
-        assertJoins("billing", "reactive", id -> client.post().uri("/invoices?id={id}", id).retrieve().toBodilessEntity().block());
+        assertJoins("billing", "reactive", id -> client.post()
+                .uri("/invoices?id={id}", id)
+                .retrieve()
+                .toBodilessEntity()
+                .block());
     }
 
     @Test
@@ -149,7 +179,8 @@ class ServicesIT {
 
     @Test
     void lockExcludesASpringBoot4Service() throws Exception {
-        try (LockHandle lock = shop.getBean(LockManager.class).acquire(LockRequest.of("shared").withWaitTime(TestTimeout.LIMIT))) {
+        try (LockHandle lock =
+                shop.getBean(LockManager.class).acquire(LockRequest.of("shared").withWaitTime(TestTimeout.LIMIT))) {
             assertThat(billing.get("/free").body()).isEqualTo("false");
         }
 
@@ -181,10 +212,11 @@ class ServicesIT {
     void caughtFailureOfAnInnerMethodIsTheCauseOfTheRollback() {
         IllegalStateException failure = new IllegalStateException("inner");
 
-        assertThatThrownBy(() -> checkout.runWithoutDatabase(() -> assertThatThrownBy(() -> checkout.runWithoutDatabase(() -> {
-                            throw failure;
-                        }))
-                        .isSameAs(failure)))
+        assertThatThrownBy(() ->
+                        checkout.runWithoutDatabase(() -> assertThatThrownBy(() -> checkout.runWithoutDatabase(() -> {
+                                    throw failure;
+                                }))
+                                .isSameAs(failure)))
                 .hasRootCause(failure);
     }
 
@@ -199,7 +231,12 @@ class ServicesIT {
     void callFollowsNoRedirect() {
         RestClient client = restClient(billing);
         List<Integer> statuses = new ArrayList<>();
-        Runnable call = () -> statuses.add(client.post().uri("/moved").retrieve().toBodilessEntity().getStatusCode().value());
+        Runnable call = () -> statuses.add(client.post()
+                .uri("/moved")
+                .retrieve()
+                .toBodilessEntity()
+                .getStatusCode()
+                .value());
 
         call.run();
         checkout.run(call);
@@ -209,7 +246,12 @@ class ServicesIT {
 
     @Test
     void copiedContextIsNotForwarded() {
-        assertThat(restClient(billing).get().uri("/context").header(RemoteHeaders.CONTEXT, "copied").retrieve().body(String.class))
+        assertThat(restClient(billing)
+                        .get()
+                        .uri("/context")
+                        .header(RemoteHeaders.CONTEXT, "copied")
+                        .retrieve()
+                        .body(String.class))
                 .isEqualTo("none");
     }
 
@@ -222,7 +264,8 @@ class ServicesIT {
         try {
             await().until(() -> permits.getQueueLength() == WAREHOUSE_THREADS);
 
-            assertThat(warehouseHttp.post("/txn/branches/unsigned").statusCode()).isBetween(400, 499);
+            assertThat(warehouseHttp.post("/txn/branches/unsigned").statusCode())
+                    .isBetween(400, 499);
         } finally {
             permits.release(WAREHOUSE_THREADS);
             waiting.forEach(CompletableFuture::join);
@@ -233,9 +276,14 @@ class ServicesIT {
     void actuatorShowsTransactions() throws Exception {
         checkout.run(() -> {});
 
-        assertThat(JsonPath.<String>read(shopHttp.get("/actuator/health/transactions").body(), "status")).isEqualTo("UP");
+        assertThat(JsonPath.<String>read(
+                        shopHttp.get("/actuator/health/transactions").body(), "status"))
+                .isEqualTo("UP");
         assertThat(shopHttp.get("/actuator/transactions").statusCode()).isEqualTo(200);
-        assertThat(shop.getBean(MeterRegistry.class).find("distlock.transaction").timers()).isNotEmpty();
+        assertThat(shop.getBean(MeterRegistry.class)
+                        .find("distlock.transaction")
+                        .timers())
+                .isNotEmpty();
     }
 
     private static void assertJoins(String database, String name, Consumer<String> call) {
@@ -295,7 +343,11 @@ class ServicesIT {
 
     private static String[] boot3Service(String name, Http http, String zone, String... more) {
         Stream<String> common = Stream.of(
-                "spring.application.name=" + name, "distlock.consensus.enabled=false", "eureka.client.enabled=true", zone, target("billing", billing));
+                "spring.application.name=" + name,
+                "distlock.consensus.enabled=false",
+                "eureka.client.enabled=true",
+                zone,
+                target("billing", billing));
         return service(name, http, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
     }
 

@@ -39,18 +39,22 @@ class StartupFailureIT {
     void grpcIsRejected() throws Exception {
         List<Path> path = ClassPaths.with(
                 ClassPaths.with(ClassPaths.boot3(), Stream.of(ClassPaths.TESTS)),
-                ClassPaths.boot4().stream().filter(jar -> jar.getFileName().toString().contains("grpc")));
+                ClassPaths.boot4().stream()
+                        .filter(jar -> jar.getFileName().toString().contains("grpc")));
 
         try (ServiceProcess service = ServiceProcess.launch("shop", Application.class.getName(), path, SERVICE)) {
             assertThat(service.process().onExit()).succeedsWithin(TestTimeout.LIMIT);
-            assertThat(service.output()).contains("APPLICATION FAILED TO START", "gRPC are not supported on Spring Boot 3.5");
+            assertThat(service.output())
+                    .contains("APPLICATION FAILED TO START", "gRPC are not supported on Spring Boot 3.5");
         }
     }
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void injectedLockRegistryIsExplained(CapturedOutput output) {
-        assertThatThrownBy(() -> new SpringApplicationBuilder(RegistryUser.class).web(WebApplicationType.NONE).run())
+        assertThatThrownBy(() -> new SpringApplicationBuilder(RegistryUser.class)
+                        .web(WebApplicationType.NONE)
+                        .run())
                 .hasMessageContaining("LockRegistry");
 
         assertThat(output).contains("APPLICATION FAILED TO START", "no LockRegistry bean for Spring Integration 6");

@@ -1,6 +1,5 @@
 package io.distlock.boot3tests;
 
-import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.DatabaseUrl;
@@ -14,6 +13,7 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.StringUtils;
 
 /** Runs the three services of docs/microservices.md, as the project {@code src/it/tutorial} has built them. */
@@ -30,7 +30,12 @@ class TutorialIT {
     void orderCommitsOrRollsBackEverywhere() throws Exception {
         PostgresServer server = resources.add(PostgresServer.start());
         Map<String, Http> services = Map.of(
-                "order", new Http(FreePorts.next()), "stock", new Http(FreePorts.next()), "account", new Http(FreePorts.next()));
+                "order",
+                new Http(FreePorts.next()),
+                "stock",
+                new Http(FreePorts.next()),
+                "account",
+                new Http(FreePorts.next()));
         List<ServiceProcess> processes = new ArrayList<>();
         for (String name : services.keySet()) {
             processes.add(resources.add(launch(name, services, server)));
@@ -50,16 +55,20 @@ class TutorialIT {
         assertThat(place(order, 2, 6, 90)).isEqualTo(409);
 
         Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> server.preparedTransactions() == 0);
-        assertThat(stock.queryForObject("SELECT quantity FROM stock", Integer.class)).isEqualTo(8);
-        assertThat(account.queryForObject("SELECT balance FROM account", Integer.class)).isEqualTo(70);
-        assertThat(database(server, "order_db").queryForObject("SELECT count(*) FROM orders", Integer.class)).isOne();
+        assertThat(stock.queryForObject("SELECT quantity FROM stock", Integer.class))
+                .isEqualTo(8);
+        assertThat(account.queryForObject("SELECT balance FROM account", Integer.class))
+                .isEqualTo(70);
+        assertThat(database(server, "order_db").queryForObject("SELECT count(*) FROM orders", Integer.class))
+                .isOne();
     }
 
     private static JdbcTemplate database(PostgresServer server, String name) {
         return new JdbcTemplate(DatabaseUrl.dataSource(server.jdbcUrl(name)));
     }
 
-    private static ServiceProcess launch(String name, Map<String, Http> services, PostgresServer server) throws IOException {
+    private static ServiceProcess launch(String name, Map<String, Http> services, PostgresServer server)
+            throws IOException {
         server.createDatabase(name + "_db");
         List<String> properties = new ArrayList<>(List.of(
                 "server.port=" + services.get(name).port(),
@@ -70,7 +79,8 @@ class TutorialIT {
                 "DISTLOCK_SECRET=" + Resources.SECRET));
         services.forEach((service, http) ->
                 properties.add("spring.cloud.discovery.client.simple.instances." + service + "[0].uri=" + http.url()));
-        String main = "io.distlock.samples.microservices.%s.%sApplication".formatted(name, StringUtils.capitalize(name));
+        String main =
+                "io.distlock.samples.microservices.%s.%sApplication".formatted(name, StringUtils.capitalize(name));
         return ServiceProcess.launch(name, main, ClassPaths.tutorial(), properties.toArray(String[]::new));
     }
 

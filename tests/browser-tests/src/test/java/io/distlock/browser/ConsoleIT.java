@@ -195,7 +195,8 @@ class ConsoleIT {
     }
 
     private static void awaitInDoubt(String endpoint, boolean expected) {
-        await().atMost(TestTimeout.LIMIT).until(() -> call("GET", endpoint).body().contains("\"in-doubt\"") == expected);
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> call("GET", endpoint).body().contains("\"in-doubt\"") == expected);
     }
 
     /** A process that is stopped keeps its connections and does not answer. */

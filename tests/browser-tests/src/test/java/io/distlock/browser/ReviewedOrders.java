@@ -20,7 +20,8 @@ import org.springframework.web.client.RestClient;
 /** Runs as the order service or the payment service. The transaction of an order stays open until a request approves the order. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ReviewedOrders.OrderController.class, ReviewedOrders.OrderService.class, ReviewedOrders.PaymentController.class})
+@Import({ReviewedOrders.OrderController.class, ReviewedOrders.OrderService.class, ReviewedOrders.PaymentController.class
+})
 class ReviewedOrders {
 
     static final String STARTED = "The service has started";

@@ -62,12 +62,12 @@ class PublishedModulesTests {
 
     @Test
     void pagesNameTheDefaultVersion() {
-        Pattern dependency =
-                Pattern.compile("<groupId>io.distlock</groupId>\\s*<artifactId>.*</artifactId>\\s*<version>(.*)</version>");
+        Pattern dependency = Pattern.compile(
+                "<groupId>io.distlock</groupId>\\s*<artifactId>.*</artifactId>\\s*<version>(.*)</version>");
 
         List<String> versions = Repository.pages().stream()
-                .flatMap(page ->
-                        dependency.matcher(Repository.read(page.file())).results())
+                .flatMap(
+                        page -> dependency.matcher(Repository.read(page.file())).results())
                 .map(result -> result.group(1))
                 .toList();
 

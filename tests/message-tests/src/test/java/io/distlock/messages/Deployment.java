@@ -80,8 +80,12 @@ final class Deployment implements AutoCloseable {
     }
 
     private static boolean hasOrderedMessages(JdbcClient database) {
-        return database.sql("SELECT to_regclass('distlock_txn_message') IS NOT NULL").query(Boolean.class).single()
-                && database.sql("SELECT EXISTS (SELECT 1 FROM distlock_txn_message)").query(Boolean.class).single();
+        return database.sql("SELECT to_regclass('distlock_txn_message') IS NOT NULL")
+                        .query(Boolean.class)
+                        .single()
+                && database.sql("SELECT EXISTS (SELECT 1 FROM distlock_txn_message)")
+                        .query(Boolean.class)
+                        .single();
     }
 
     private int port(String service) {

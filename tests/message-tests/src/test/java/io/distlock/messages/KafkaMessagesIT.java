@@ -46,8 +46,10 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
     void undeliverableMessagesDelayOnlyTheirOwnKeys() throws Exception {
         broker.declare("poisoned");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
-            AlterConfigOp limit = new AlterConfigOp(new ConfigEntry("max.message.bytes", "50000"), AlterConfigOp.OpType.SET);
-            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "poisoned"), List.of(limit)))
+            AlterConfigOp limit =
+                    new AlterConfigOp(new ConfigEntry("max.message.bytes", "50000"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "poisoned"), List.of(limit)))
                     .all()
                     .get();
         }
@@ -55,22 +57,32 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
         order = Shop.start(deployment.arguments(
                 Deployment.ORDER, broker.arguments(broker.port()), "--distlock.txn.messages.ordered=true"));
         try {
-            List<String> healthy = IntStream.range(0, 40).mapToObj(i -> "healthy-" + i).toList();
+            List<String> healthy =
+                    IntStream.range(0, 40).mapToObj(i -> "healthy-" + i).toList();
             send(List.of(KafkaMessage.of("poisoned", "warm", "healthy-first")));
             deployment.awaitQuiet();
 
-            send(List.of(KafkaMessage.of("poisoned", "lost", "a").withPartition(7), KafkaMessage.of("poisoned", "lost", "b")));
-            send(List.of(KafkaMessage.of("poisoned", "big", "x".repeat(99_000)), KafkaMessage.of("poisoned", "big", "c")));
-            send(healthy.stream().map(value -> KafkaMessage.of("poisoned", value, value)).toList());
+            send(List.of(
+                    KafkaMessage.of("poisoned", "lost", "a").withPartition(7),
+                    KafkaMessage.of("poisoned", "lost", "b")));
+            send(List.of(
+                    KafkaMessage.of("poisoned", "big", "x".repeat(99_000)), KafkaMessage.of("poisoned", "big", "c")));
+            send(healthy.stream()
+                    .map(value -> KafkaMessage.of("poisoned", value, value))
+                    .toList());
 
             awaitUndelivered("Partition 7");
             awaitUndelivered("RecordTooLarge");
             await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(broker.received("poisoned"))
                     .extracting(TestBroker.Received::body)
                     .containsAll(healthy));
-            assertThat(broker.received("poisoned")).allMatch(message -> message.body().startsWith("healthy"));
+            assertThat(broker.received("poisoned"))
+                    .allMatch(message -> message.body().startsWith("healthy"));
         } finally {
-            deployment.database(Deployment.ORDER).sql("DELETE FROM distlock_txn_message").update();
+            deployment
+                    .database(Deployment.ORDER)
+                    .sql("DELETE FROM distlock_txn_message")
+                    .update();
             order.close();
             order = Shop.start(deployment.arguments(Deployment.ORDER, broker.arguments(broker.port())));
         }

@@ -42,7 +42,8 @@ public final class DistributedTransactionAutoConfiguration {
                         new DecisionLogs(properties.log().type(), beans, factories),
                         properties,
                         ProcessName.of(environment),
-                        environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false) && Runtime.version().feature() >= 21,
+                        environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
+                                && Runtime.version().feature() >= 21,
                         new EngineAssembly.Contributions(participants, sources, listeners, customizers)),
                 properties.shutdownTimeout());
     }

@@ -24,6 +24,7 @@ record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier i
     record Result(int delivered, @Nullable String error) {}
 
     static String describe(StoredMessage message, Throwable failure) {
-        return "Message %s for '%s': %s".formatted(message.id(), Printable.of(message.address()), Printable.of(failure));
+        return "Message %s for '%s': %s"
+                .formatted(message.id(), Printable.of(message.address()), Printable.of(failure));
     }
 }

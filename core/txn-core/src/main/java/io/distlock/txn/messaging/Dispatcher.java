@@ -123,7 +123,11 @@ final class Dispatcher {
         progress.inFlight--;
         changed.add(key);
         if (failure != null) {
-            failed(entry, failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
+            failed(
+                    entry,
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
         } else if (progress.started < progress.keys.length) {
             changed.add(progress.keys[progress.started]);
         }

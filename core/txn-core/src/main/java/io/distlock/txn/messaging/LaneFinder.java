@@ -102,8 +102,7 @@ final class LaneFinder {
         if (now - nextSweepNanos >= 0) {
             sweepAll(slots, isBusy);
             long end = nanoTime.getAsLong();
-            nextSweepNanos =
-                    cursor == NO_CURSOR ? end + Math.max(interval.toNanos(), (end - now) * DUTY_DIVISOR) : end;
+            nextSweepNanos = cursor == NO_CURSOR ? end + Math.max(interval.toNanos(), (end - now) * DUTY_DIVISOR) : end;
         }
         long wait = nextSweepNanos - now;
         for (Destination destination : new ArrayList<>(destinations.values())) {

@@ -146,7 +146,9 @@ final class LaneSource implements MessageSource {
 
     @Override
     public boolean isIdle() {
-        return hints.isEmpty() && busy.size() == resting.size() && finder.waiting().isEmpty();
+        return hints.isEmpty()
+                && busy.size() == resting.size()
+                && finder.waiting().isEmpty();
     }
 
     /** With messages in flight, the lease is left to expire, so that the next owner expects late publications. */
@@ -193,8 +195,9 @@ final class LaneSource implements MessageSource {
         long now = nanoTime.getAsLong();
         if (abortedNanos == null) {
             relay.warnings()
-                    .warn("This instance has lost its lease on ordered messages, because it was paused or could not reach the"
-                            + " database. Other instances take over, and some messages may be delivered twice");
+                    .warn(
+                            "This instance has lost its lease on ordered messages, because it was paused or could not reach the"
+                                    + " database. Other instances take over, and some messages may be delivered twice");
             relay.sender().abort();
             abortedNanos = now;
         }
@@ -237,7 +240,8 @@ final class LaneSource implements MessageSource {
             return Long.MAX_VALUE;
         }
         long linger = lastLoadNanos + LINGER.toNanos() - nanoTime.getAsLong();
-        boolean isUnderLoad = lastLoadSize > 1 || (lastLoadSize == 1 && !relay.dispatcher().isIdle());
+        boolean isUnderLoad =
+                lastLoadSize > 1 || (lastLoadSize == 1 && !relay.dispatcher().isIdle());
         if (linger > 0 && isUnderLoad && lastLoadSize < LaneFinder.PAGE_SIZE / 2) {
             isLingering = true;
             return linger;
@@ -285,7 +289,8 @@ final class LaneSource implements MessageSource {
         // Keys have no order among each other, but consumers prefer the order of sending.
         batches.values().stream()
                 .filter(batch -> !batch.rows.isEmpty() || blocked.get(batch.lane) == State.POSTPONED)
-                .sorted(Comparator.comparingLong(batch -> batch.rows.isEmpty() ? 0 : batch.rows.get(0).id()))
+                .sorted(Comparator.comparingLong(
+                        batch -> batch.rows.isEmpty() ? 0 : batch.rows.get(0).id()))
                 .forEachOrdered(batch -> start(batch, large));
     }
 
@@ -344,8 +349,7 @@ final class LaneSource implements MessageSource {
         return last.isPresent();
     }
 
-    private void dispatch(
-            Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
+    private void dispatch(Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
         relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), onEnd));
     }
 

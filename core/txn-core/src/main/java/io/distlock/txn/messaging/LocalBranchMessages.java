@@ -68,7 +68,8 @@ final class LocalBranchMessages implements LocalMessages {
             StringBuilder lines = new StringBuilder();
             String lane = "";
             for (Part part : small) {
-                String content = table.take(connection, tableName, part.branch()).orElse("");
+                String content =
+                        table.take(connection, tableName, part.branch()).orElse("");
                 String more = content.substring(content.indexOf('\n') + 1);
                 if (lines.length() + more.length() > MessageLines.LENGTH_MAX) {
                     insert(connection, lane, lines.toString());

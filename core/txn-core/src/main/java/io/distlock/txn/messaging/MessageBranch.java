@@ -93,7 +93,8 @@ public final class MessageBranch {
         List<MessageLine> messages = buffer.drain();
         String text = messages.isEmpty()
                 ? ""
-                : MessageLines.write(new MessageLines.Head(messages.get(0).address().lane(), 0, ""))
+                : MessageLines.write(
+                                new MessageLines.Head(messages.get(0).address().lane(), 0, ""))
                         + messages.stream().map(MessageLine::text).collect(Collectors.joining());
         return new Content(text, transaction.remaining(), false, Optional.empty());
     }

@@ -80,7 +80,9 @@ public final class MessageTable implements MessageStore {
 
     /** Throws if one of the tables cannot be read. */
     public void requireReadable() throws Exception {
-        query(dialect -> "SELECT lane, revision FROM distlock_txn_message, distlock_txn_relay WHERE 1 = 0", (row, dialect) -> true);
+        query(
+                dialect -> "SELECT lane, revision FROM distlock_txn_message, distlock_txn_relay WHERE 1 = 0",
+                (row, dialect) -> true);
         isPresent = true;
     }
 
@@ -108,7 +110,8 @@ public final class MessageTable implements MessageStore {
      * @param table the name by which this connection reaches the table
      * @param held whether they wait for {@link #release}
      */
-    Set<Long> insert(Connection connection, String table, BranchId branch, Collection<MessageLine> messages, boolean held)
+    Set<Long> insert(
+            Connection connection, String table, BranchId branch, Collection<MessageLine> messages, boolean held)
             throws SQLException {
         return insert(connection, table, branch, messages, held, null);
     }
@@ -116,7 +119,8 @@ public final class MessageTable implements MessageStore {
     /** Inserts messages of the released format ahead of all others in their lanes, in the order of their creation. */
     void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
             throws SQLException {
-        var unused = insert(connection, NAME, branch, messages.stream().map(MessageLine::of).toList(), false, created);
+        var unused = insert(
+                connection, NAME, branch, messages.stream().map(MessageLine::of).toList(), false, created);
     }
 
     /** Lets the held messages of a branch go in the caller's transaction, and returns some of their lanes. */
@@ -152,7 +156,8 @@ public final class MessageTable implements MessageStore {
     boolean discard(BranchId branch) throws Exception {
         return statements.inTransaction(connection -> {
             SqlDialect dialect = SqlDialect.of(connection);
-            return update(connection, delete(dialect) + byTransaction(dialect) + " WHERE NOT held AND " + isOf(branch)) > 0;
+            return update(connection, delete(dialect) + byTransaction(dialect) + " WHERE NOT held AND " + isOf(branch))
+                    > 0;
         });
     }
 
@@ -163,14 +168,17 @@ public final class MessageTable implements MessageStore {
                 (row, dialect) -> row.getLong(1));
         List<StoredMessage> messages = new ArrayList<>();
         for (Long id : ids) { // one by one and without payloads, which can be large
-            contents(List.of(id)).values().forEach(line -> messages.add(MessageLines.message(line).withoutPayload()));
+            contents(List.of(id))
+                    .values()
+                    .forEach(line -> messages.add(MessageLines.message(line).withoutPayload()));
         }
         return messages;
     }
 
     /** Returns the branches of the oldest committed messages, optionally of one transaction. */
     List<PendingMessages.Pending> pending(Optional<TransactionId> transaction, int limit) throws Exception {
-        String condition = isOwn + transaction.map(id -> " AND transaction_id = '" + id + "'").orElse("");
+        String condition = isOwn
+                + transaction.map(id -> " AND transaction_id = '" + id + "'").orElse("");
         return query(
                 dialect -> PENDING.formatted(dialect.now(), condition, ROWS_PER_LISTING, limit),
                 (row, dialect) -> new PendingMessages.Pending(
@@ -193,9 +201,10 @@ public final class MessageTable implements MessageStore {
     @Override
     public List<Sighting> scan(long afterLane, int limit) throws Exception {
         return query(
-                dialect -> ("SELECT lane, %s AND NOT held AND (retry_at IS NULL OR retry_at <= %s) FROM %s WHERE lane > %s"
-                                + " ORDER BY lane LIMIT %s")
-                        .formatted(isOwn, dialect.now(), byLane(dialect), afterLane, limit),
+                dialect ->
+                        ("SELECT lane, %s AND NOT held AND (retry_at IS NULL OR retry_at <= %s) FROM %s WHERE lane > %s"
+                                        + " ORDER BY lane LIMIT %s")
+                                .formatted(isOwn, dialect.now(), byLane(dialect), afterLane, limit),
                 (row, dialect) -> new Sighting(row.getLong(1), row.getBoolean(2)));
     }
 
@@ -227,7 +236,9 @@ public final class MessageTable implements MessageStore {
 
     @Override
     public OptionalLong lastId() throws Exception {
-        return query(dialect -> "SELECT id FROM " + NAME + " ORDER BY id DESC LIMIT 1", (row, dialect) -> row.getLong(1))
+        return query(
+                        dialect -> "SELECT id FROM " + NAME + " ORDER BY id DESC LIMIT 1",
+                        (row, dialect) -> row.getLong(1))
                 .stream()
                 .mapToLong(Long::longValue)
                 .findFirst();
@@ -277,8 +288,8 @@ public final class MessageTable implements MessageStore {
     public boolean replaceRoster(long revision, String text) throws Exception {
         return statements.inTransaction(connection -> {
             String sql = revision == 0
-                    ? "INSERT INTO distlock_txn_relay (members, revision, participant) VALUES (?, ? + 1, ?)"
-                            + " " + SqlDialect.of(connection).unlessPresent()
+                    ? "INSERT INTO distlock_txn_relay (members, revision, participant) VALUES (?, ? + 1, ?)" + " "
+                            + SqlDialect.of(connection).unlessPresent()
                     : "UPDATE distlock_txn_relay SET members = ?, revision = revision + 1 WHERE revision = ? AND participant = ?";
             try (PreparedStatement write = prepare(connection, sql)) {
                 write.setString(1, text);
@@ -353,7 +364,8 @@ public final class MessageTable implements MessageStore {
         for (int first = 0; first < ids.size(); first += IDS_PER_DELETE) {
             String chunk = list(ids.subList(first, Math.min(ids.size(), first + IDS_PER_DELETE)));
             deleted += update(
-                    connection, delete(dialect) + using(dialect, "PRIMARY") + " WHERE id IN (" + chunk + ")" + condition);
+                    connection,
+                    delete(dialect) + using(dialect, "PRIMARY") + " WHERE id IN (" + chunk + ")" + condition);
         }
         return deleted;
     }

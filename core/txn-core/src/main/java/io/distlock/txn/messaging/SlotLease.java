@@ -75,7 +75,9 @@ final class SlotLease {
         Roster roster = Roster.parse(stored.text()).at(stored.nowMillis());
         Term before = term;
         if (before.owned() != 0
-                && (hasExpired(before) || roster.live().stream().noneMatch(member -> member.id().equals(id)))) {
+                && (hasExpired(before)
+                        || roster.live().stream()
+                                .noneMatch(member -> member.id().equals(id)))) {
             term = new Term(before.owned(), 0, started);
             return false;
         }
@@ -91,8 +93,7 @@ final class SlotLease {
             return false;
         }
         others = rest;
-        term = new Term(
-                owned, lowest(owned & ~pinned, Integer.bitCount(owned) - share), started + VALIDITY.toNanos());
+        term = new Term(owned, lowest(owned & ~pinned, Integer.bitCount(owned) - share), started + VALIDITY.toNanos());
         return true;
     }
 

@@ -39,6 +39,7 @@ final class BranchRows {
      * open rows. It would then read all rows that are or recently were in that state.
      */
     static final String KEY_AND_STATE = KEY + " AND UPPER(state) = ";
+
     private static final String INSERT =
             """
             INSERT INTO distlock_txn_branch

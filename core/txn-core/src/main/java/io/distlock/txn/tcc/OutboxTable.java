@@ -36,7 +36,8 @@ public final class OutboxTable {
 
     private static final String ROW = " WHERE " + BranchRows.KEY_AND_STATE + "'SENDING'";
     private static final String ALL = " FROM distlock_txn_branch WHERE participant = ? AND state = 'SENDING'";
-    private static final String COLUMNS = "SELECT transaction_id, branch, created_at, updated_at, %1$s, CHAR_LENGTH(arguments), ";
+    private static final String COLUMNS =
+            "SELECT transaction_id, branch, created_at, updated_at, %1$s, CHAR_LENGTH(arguments), ";
     private static final String HEADS = COLUMNS + "SUBSTRING(arguments, 1, " + HEAD_LENGTH + ")" + ALL;
     private static final String UPDATE = "UPDATE distlock_txn_branch SET ";
     private static final String TOUCH = UPDATE + "updated_at = %1$s";
@@ -70,7 +71,8 @@ public final class OutboxTable {
      * @param readAt the database's time when it was read
      * @param length of the whole content
      */
-    public record Entry(BranchId branch, Instant createdAt, Instant updatedAt, Instant readAt, int length, String content) {
+    public record Entry(
+            BranchId branch, Instant createdAt, Instant updatedAt, Instant readAt, int length, String content) {
 
         public Duration age() {
             return readAt.isBefore(createdAt) ? Duration.ZERO : Duration.between(createdAt, readAt);

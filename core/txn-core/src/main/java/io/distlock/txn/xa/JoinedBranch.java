@@ -150,7 +150,9 @@ final class JoinedBranch {
      * @param localSettings the settings that the statement changes until the end of its transaction
      */
     @Nullable
-    Object execute(@Nullable LocalTransaction local, SqlEffect effect, List<String> localSettings, Invocations.Call statement) throws Throwable {
+    Object execute(
+            @Nullable LocalTransaction local, SqlEffect effect, List<String> localSettings, Invocations.Call statement)
+            throws Throwable {
         requireUsable();
         session.work().requireOpen();
         boolean wasEmpty = isEmpty();

@@ -143,7 +143,8 @@ final class JoinedHandle implements InvocationHandler {
 
     /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(JoinedStatement statement, SqlEffect effect, List<String> localSettings, Invocations.Call execution) throws Throwable {
+    Object execute(JoinedStatement statement, SqlEffect effect, List<String> localSettings, Invocations.Call execution)
+            throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }

@@ -121,7 +121,10 @@ final class JoinedStatement implements InvocationHandler {
         SqlEffect effect = created.and(isBatch ? batch : effectOfText(call.arguments));
         try {
             return owner.execute(
-                    this, effect, effect == SqlEffect.UNKNOWN ? localSettings(call) : List.of(), () -> call.on(statement));
+                    this,
+                    effect,
+                    effect == SqlEffect.UNKNOWN ? localSettings(call) : List.of(),
+                    () -> call.on(statement));
         } finally {
             if (isBatch) {
                 batched.clear();

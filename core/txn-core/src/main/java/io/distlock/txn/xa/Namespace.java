@@ -62,8 +62,10 @@ final class Namespace {
 
     private Original original() throws SQLException {
         if (original == null) {
-            boolean isPostgres = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
-            original = new Original(connection.getCatalog(), isPostgres ? searchPath() : connection.getSchema(), isPostgres);
+            boolean isPostgres =
+                    connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+            original = new Original(
+                    connection.getCatalog(), isPostgres ? searchPath() : connection.getSchema(), isPostgres);
         }
         return original;
     }

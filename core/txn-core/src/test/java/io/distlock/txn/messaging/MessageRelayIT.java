@@ -289,12 +289,13 @@ class MessageRelayIT {
         Instance one = new Instance(false);
         List<String> values = values("a", 1100);
         List<LocalMessages> sent = new ArrayList<>();
-        transactions.inTransaction(connection -> { // one commit, because 1,100 would take long
-            for (String value : values) {
-                sent.add(one.write(connection, value));
-            }
-            return sent;
-        });
+        transactions.inTransaction(
+                connection -> { // one commit, because 1,100 would take long
+                    for (String value : values) {
+                        sent.add(one.write(connection, value));
+                    }
+                    return sent;
+                });
 
         sent.forEach(LocalMessages::committed);
         one.work();
@@ -326,7 +327,9 @@ class MessageRelayIT {
         transactions.inTransaction(connection -> {
             LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
             for (String value : values("v", 12_000)) {
-                local.add(connection, id -> new StoredMessage(id, "test", "t", "orders", Map.of("key", value, "value", value)));
+                local.add(
+                        connection,
+                        id -> new StoredMessage(id, "test", "t", "orders", Map.of("key", value, "value", value)));
             }
             local.write(connection);
             return local;
@@ -347,7 +350,9 @@ class MessageRelayIT {
         Instance one = new Instance(true);
         Instance other = new Instance(true);
         List.of(one, other, one, other).forEach(Instance::work);
-        String[] values = IntStream.rangeClosed('a', 'z').mapToObj(key -> (char) key + "1").toArray(String[]::new);
+        String[] values = IntStream.rangeClosed('a', 'z')
+                .mapToObj(key -> (char) key + "1")
+                .toArray(String[]::new);
         other.commit(values);
 
         other.work();
@@ -355,7 +360,8 @@ class MessageRelayIT {
 
         MessageStore.StoredRoster roster = other.tables.messages().roster();
         String expired = roster.text().replaceFirst("[0-9]+\n", (roster.nowMillis() - 1) + "\n");
-        assertThat(other.tables.messages().replaceRoster(roster.revision(), expired)).isTrue();
+        assertThat(other.tables.messages().replaceRoster(roster.revision(), expired))
+                .isTrue();
         other.work();
         assertThat(published).containsExactlyInAnyOrder(values);
     }
@@ -451,7 +457,8 @@ class MessageRelayIT {
         String largest = "a".repeat(MessageLines.LENGTH_MAX - 200);
         Transaction transaction = one.begin(largest);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> one.participant.branchOf(transaction).add(id -> message(id, largest + "a".repeat(200))))
+                .isThrownBy(
+                        () -> one.participant.branchOf(transaction).add(id -> message(id, largest + "a".repeat(200))))
                 .withMessageContaining("too large");
         rejected.add(largest);
 
@@ -612,8 +619,7 @@ class MessageRelayIT {
             run = relay.start(Runnable::run);
             participant = new MessageParticipant(tables, relay);
             engine = new TransactionEngine(EngineSetup.of(
-                    new MemoryDecisionLog(
-                            new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),
+                    new MemoryDecisionLog(new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),
                     new ParticipantCalls(List.of(participant), threads, timer, TestTimeout.LIMIT),
                     new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SecureRandom()),
                     EngineOptions.of("test").withCompletionPatience(TestTimeout.LIMIT)));

@@ -324,7 +324,12 @@ final class RelayScenario {
             }
             List<Row> read = rows.stream()
                     .map(row -> new Row(
-                            row.id, row.lane, state(row), row.attempts, length(row), row.id % 5 == 0 ? null : row.content))
+                            row.id,
+                            row.lane,
+                            state(row),
+                            row.attempts,
+                            length(row),
+                            row.id % 5 == 0 ? null : row.content))
                     .toList();
             statement();
             return read;
@@ -403,7 +408,9 @@ final class RelayScenario {
         }
 
         private Stream<StoredRow> visible() {
-            return table.values().stream().filter(row -> row.isVisible).sorted(Comparator.comparingLong(row -> row.lane));
+            return table.values().stream()
+                    .filter(row -> row.isVisible)
+                    .sorted(Comparator.comparingLong(row -> row.lane));
         }
 
         private State state(StoredRow row) {

@@ -34,8 +34,8 @@ class BranchRowsIT {
                     .isTrue();
             rows.move(connection, branch, BranchState.TRIED, BranchState.CONFIRMED);
 
-            try (ResultSet scans = statement.executeQuery(
-                    "SELECT pg_stat_get_xact_numscans('distlock_txn_branch_state'::regclass)")) {
+            try (ResultSet scans =
+                    statement.executeQuery("SELECT pg_stat_get_xact_numscans('distlock_txn_branch_state'::regclass)")) {
                 assertThat(scans.next()).isTrue();
                 assertThat(scans.getLong(1)).isZero();
             }

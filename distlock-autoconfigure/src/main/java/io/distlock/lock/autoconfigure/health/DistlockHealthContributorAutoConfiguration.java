@@ -1,10 +1,10 @@
 package io.distlock.lock.autoconfigure.health;
 
-import io.distlock.spring.health.ChecksContributor;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.interceptor.DistributedLockValidator;
+import io.distlock.spring.health.ChecksContributor;
 import java.time.Clock;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,9 +1,9 @@
 package io.distlock.lock.autoconfigure.health;
 
-import io.distlock.spring.health.HealthReport;
-import io.distlock.spring.health.HealthCheck;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.leader.LeaderElector;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthReport;
 import java.util.Map;
 
 /** Shows who leads; always up, as a process that does not lead is as well as one that does. */

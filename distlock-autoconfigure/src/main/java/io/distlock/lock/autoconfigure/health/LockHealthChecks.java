@@ -1,12 +1,12 @@
 package io.distlock.lock.autoconfigure.health;
 
-import io.distlock.lock.interceptor.DistributedLockValidator;
-import java.util.LinkedHashMap;
-import io.distlock.spring.health.HealthReport;
-import io.distlock.spring.health.HealthChecks;
-import io.distlock.spring.health.HealthCheck;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
+import io.distlock.lock.interceptor.DistributedLockValidator;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthChecks;
+import io.distlock.spring.health.HealthReport;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,7 +55,8 @@ public final class LockHealthChecks implements HealthChecks {
                 .orElse(Set.of());
         Map<String, HealthCheck> checks = new TreeMap<>();
         engines.inUse(annotated)
-                .forEach(store -> checks.put(store, new LockStoreHealthCheck(store, () -> engines.engine(store), renewals)));
+                .forEach(store ->
+                        checks.put(store, new LockStoreHealthCheck(store, () -> engines.engine(store), renewals)));
         if (checks.isEmpty()) {
             engines.inUse(DEFAULT).forEach(store -> checks.put(store, LockHealthChecks::unused));
         }

@@ -1,10 +1,10 @@
 package io.distlock.lock.autoconfigure.health;
 
-import io.distlock.spring.health.HealthReport;
-import io.distlock.spring.health.HealthCheck;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.engine.LocalLock;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.distlock.lock.autoconfigure.redis;
 
-import java.util.regex.Pattern;
 import io.lettuce.core.SslOptions;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -27,7 +27,8 @@ final class ConfiguredRedisServers {
     /** Whether an address was really set: what Spring Boot takes without one is no reason to keep locks there. */
     boolean exist() {
         Object found = details().find();
-        return found != null && (!OF_PROPERTIES.matcher(found.getClass().getSimpleName()).matches() || isAddressSet());
+        return found != null
+                && (!OF_PROPERTIES.matcher(found.getClass().getSimpleName()).matches() || isAddressSet());
     }
 
     private boolean isAddressSet() {

@@ -1,8 +1,8 @@
 package io.distlock.lock.autoconfigure.redis;
 
-import org.springframework.aot.hint.MemberCategory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
@@ -20,7 +20,9 @@ final class RedisLockRuntimeHints implements RuntimeHintsRegistrar {
                 .registerTypeIfPresent(
                         classLoader, RedissonServers.FACTORY, type -> type.withField(RedissonServers.CLIENT_FIELD));
         for (String config : List.of("Config", "ClusterServersConfig", "SentinelServersConfig")) {
-            hints.reflection().registerTypeIfPresent(classLoader, "org.redisson.config." + config, MemberCategory.INVOKE_PUBLIC_METHODS);
+            hints.reflection()
+                    .registerTypeIfPresent(
+                            classLoader, "org.redisson.config." + config, MemberCategory.INVOKE_PUBLIC_METHODS);
         }
     }
 }

@@ -30,8 +30,11 @@ final class RedisUris {
         LettuceClientConfiguration client = servers.client();
         if (configuration instanceof RedisClusterConfiguration cluster) {
             return cluster.getClusterNodes().stream()
-                    .map(node ->
-                            uri(RedisURI.create(Objects.requireNonNull(node.getHost()), Objects.requireNonNull(node.getPort())), configuration, client))
+                    .map(node -> uri(
+                            RedisURI.create(
+                                    Objects.requireNonNull(node.getHost()), Objects.requireNonNull(node.getPort())),
+                            configuration,
+                            client))
                     .toList();
         }
         RedisURI uri;

@@ -1,11 +1,9 @@
 package io.distlock.lock.autoconfigure.redis;
 
-import org.springframework.util.StringUtils;
-import org.springframework.util.ClassUtils;
-import java.lang.reflect.Method;
 import io.distlock.lock.autoconfigure.LockConfigurationException;
 import io.lettuce.core.SslOptions;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
@@ -26,7 +24,9 @@ import org.springframework.data.redis.connection.RedisNode;
 import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /** Reads the servers of an application that uses Redisson. */
 final class RedissonServers {

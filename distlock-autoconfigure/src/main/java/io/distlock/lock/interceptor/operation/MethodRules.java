@@ -1,6 +1,5 @@
 package io.distlock.lock.interceptor.operation;
 
-import org.springframework.core.MethodParameter;
 import io.distlock.lock.OnBusy;
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 import org.springframework.util.ClassUtils;
 
 /** What a method must be so that its lock can be taken and held for as long as it works. */

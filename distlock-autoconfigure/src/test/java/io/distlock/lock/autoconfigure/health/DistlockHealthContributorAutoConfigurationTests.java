@@ -1,6 +1,5 @@
 package io.distlock.lock.autoconfigure.health;
 
-import io.distlock.spring.health.ChecksContributor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.DistributedLock;
@@ -13,6 +12,7 @@ import io.distlock.lock.autoconfigure.FakeLockManager;
 import io.distlock.lock.autoconfigure.FakeLockStore;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
+import io.distlock.spring.health.ChecksContributor;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;

@@ -21,9 +21,8 @@ public final class Boot3TransactionHealthAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"transactionsHealthContributor", "transactionsHealthIndicator"})
-    CheckIndicator transactionsHealthIndicator(
-            TransactionEngines engines, ObjectProvider<HealthDetails> more) {
-        return new CheckIndicator(new TransactionsHealthCheck(
-                engines, () -> more.orderedStream().toList()));
+    CheckIndicator transactionsHealthIndicator(TransactionEngines engines, ObjectProvider<HealthDetails> more) {
+        return new CheckIndicator(
+                new TransactionsHealthCheck(engines, () -> more.orderedStream().toList()));
     }
 }

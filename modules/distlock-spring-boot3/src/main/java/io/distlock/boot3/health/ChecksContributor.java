@@ -26,7 +26,8 @@ final class ChecksContributor implements CompositeHealthContributor {
     @Override
     public Iterator<NamedContributor<HealthContributor>> iterator() {
         return checks.components().entrySet().stream()
-                .map(component -> NamedContributor.<HealthContributor>of(component.getKey(), new CheckIndicator(component.getValue())))
+                .map(component -> NamedContributor.<HealthContributor>of(
+                        component.getKey(), new CheckIndicator(component.getValue())))
                 .iterator();
     }
 }

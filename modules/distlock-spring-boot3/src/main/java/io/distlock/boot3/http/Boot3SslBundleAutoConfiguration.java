@@ -18,10 +18,13 @@ public final class Boot3SslBundleAutoConfiguration {
     static BeanFactoryPostProcessor httpBranchSslBundleAlias(ConfigurableEnvironment environment) {
         return beans -> {
             String bundle = environment.getProperty(
-                    "spring.http.client.ssl.bundle", environment.getProperty("spring.http.reactiveclient.ssl.bundle", ""));
+                    "spring.http.client.ssl.bundle",
+                    environment.getProperty("spring.http.reactiveclient.ssl.bundle", ""));
             if (!bundle.isEmpty()) {
-                environment.getPropertySources().addLast(
-                        new MapPropertySource("distlockSslBundleAlias", Map.of("spring.http.clients.ssl.bundle", bundle)));
+                environment
+                        .getPropertySources()
+                        .addLast(new MapPropertySource(
+                                "distlockSslBundleAlias", Map.of("spring.http.clients.ssl.bundle", bundle)));
             }
         };
     }

@@ -1,9 +1,9 @@
 package io.distlock.boot3.http;
 
-import org.springframework.beans.DirectFieldAccessor;
 import io.distlock.txn.autoconfigure.http.tomcat.CommandProtocol;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,7 +16,12 @@ import org.springframework.web.util.UriUtils;
 
 /** Auto-configuration that lets phase-two commands and log queries bypass the request queue of an embedded Tomcat. */
 @AutoConfiguration(afterName = "io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration")
-@ConditionalOnClass({IncomingBranches.class, Http11NioProtocol.class, TomcatServletWebServerFactory.class, UriUtils.class})
+@ConditionalOnClass({
+    IncomingBranches.class,
+    Http11NioProtocol.class,
+    TomcatServletWebServerFactory.class,
+    UriUtils.class
+})
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnBean(IncomingBranches.class)
 public final class Boot3TomcatAutoConfiguration {
@@ -28,7 +33,8 @@ public final class Boot3TomcatAutoConfiguration {
             // Spring Boot 3.5 has no getter.
             String configured = String.valueOf(new DirectFieldAccessor(factory).getPropertyValue("protocol"));
             factory.setProtocol(CommandProtocol.replacing(configured));
-            factory.addConnectorCustomizers(connector -> CommandProtocol.reserveThreads(connector, factory.getContextPath()));
+            factory.addConnectorCustomizers(
+                    connector -> CommandProtocol.reserveThreads(connector, factory.getContextPath()));
         };
     }
 }

@@ -49,12 +49,17 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
             ClientHttpConnectorBuilder<?> builder, String name) {
         // A default pool can be small, and calls that wait for a row would fill it.
         if (beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class)) {
-            return settings -> PooledConnector.create(clients.get(), new HttpClientSettings(HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), null, settings.sslBundle()), settings.readTimeout());
+            return settings -> PooledConnector.create(
+                    clients.get(),
+                    new HttpClientSettings(
+                            HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), null, settings.sslBundle()),
+                    settings.readTimeout());
         }
         if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
             return settings -> builder.build(ofCalls(settings));
         }
-        return settings -> jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER)).build(ofCalls(settings));
+        return settings -> jdk.withHttpClientCustomizer(client -> client.followRedirects(HttpClient.Redirect.NEVER))
+                .build(ofCalls(settings));
     }
 
     private static TransportSettings read(@Nullable ClientHttpConnectorSettings settings) {
@@ -64,6 +69,7 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
     }
 
     private static ClientHttpConnectorSettings ofCalls(TransportSettings settings) {
-        return new ClientHttpConnectorSettings(HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), settings.readTimeout(), settings.sslBundle());
+        return new ClientHttpConnectorSettings(
+                HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), settings.readTimeout(), settings.sslBundle());
     }
 }

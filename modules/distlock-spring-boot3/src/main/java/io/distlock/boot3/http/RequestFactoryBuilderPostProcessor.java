@@ -55,7 +55,10 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
         // The default pools of Apache HttpClient and Jetty are small, and calls that wait for a row would fill them.
         if (!(builder instanceof SimpleClientHttpRequestFactoryBuilder)
                 && beans.isBootDefault(name, ClientHttpRequestFactoryBuilderCustomizer.class)) {
-            return settings -> new JdkCallSender(new HttpClientSettings(HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), null, settings.sslBundle()), settings.readTimeout());
+            return settings -> new JdkCallSender(
+                    new HttpClientSettings(
+                            HttpRedirects.DONT_FOLLOW, settings.connectTimeout(), null, settings.sslBundle()),
+                    settings.readTimeout());
         }
         if (!(builder instanceof JdkClientHttpRequestFactoryBuilder jdk)) {
             return settings -> sender(builder.build(ofCalls(settings)));
@@ -76,6 +79,7 @@ record RequestFactoryBuilderPostProcessor(Supplier<TargetClients> clients, Decla
     }
 
     private static ClientHttpRequestFactorySettings ofCalls(TransportSettings settings) {
-        return new ClientHttpRequestFactorySettings(Redirects.DONT_FOLLOW, settings.connectTimeout(), settings.readTimeout(), settings.sslBundle());
+        return new ClientHttpRequestFactorySettings(
+                Redirects.DONT_FOLLOW, settings.connectTimeout(), settings.readTimeout(), settings.sslBundle());
     }
 }

@@ -26,10 +26,7 @@ final class Broker implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1:";
     private static final List<String> JVM_OPTIONS = List.of(
-            "-Xms512m",
-            "-Xmx512m",
-            "-XX:TieredStopAtLevel=4",
-            "-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
+            "-Xms512m", "-Xmx512m", "-XX:TieredStopAtLevel=4", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
 
     private final int nearPort = FreePorts.next();
     private final int behindFarPort = FreePorts.next();

@@ -33,20 +33,23 @@ enum Contender {
     SpringApplicationBuilder application() {
         SpringApplicationBuilder application =
                 switch (this) {
-                    case POLLER -> Applications.without(Checkout.class, DISTLOCK_PACKAGE, Applications.MODULITH)
-                            .sources(PollingOutbox.class);
-                    case DISTLOCK, DISTRIBUTED -> Applications.of(Checkout.class)
-                            .sources(DistlockOutbox.class)
-                            .properties(
-                                    "distlock.store=memory",
-                                    "distlock.txn.log.type=jdbc",
-                                    "distlock.txn.messages.enabled=true",
-                                    "distlock.txn.messages.ordered=true");
-                    case MODULITH, BLOCKING_MODULITH -> Applications.without(Checkout.class, DISTLOCK_PACKAGE)
-                            .sources(ModulithOutbox.class)
-                            .properties(
-                                    "spring.modulith.events.jdbc.schema-initialization.enabled=true",
-                                    ModulithOutbox.BLOCKING + "=" + (this == BLOCKING_MODULITH));
+                    case POLLER ->
+                        Applications.without(Checkout.class, DISTLOCK_PACKAGE, Applications.MODULITH)
+                                .sources(PollingOutbox.class);
+                    case DISTLOCK, DISTRIBUTED ->
+                        Applications.of(Checkout.class)
+                                .sources(DistlockOutbox.class)
+                                .properties(
+                                        "distlock.store=memory",
+                                        "distlock.txn.log.type=jdbc",
+                                        "distlock.txn.messages.enabled=true",
+                                        "distlock.txn.messages.ordered=true");
+                    case MODULITH, BLOCKING_MODULITH ->
+                        Applications.without(Checkout.class, DISTLOCK_PACKAGE)
+                                .sources(ModulithOutbox.class)
+                                .properties(
+                                        "spring.modulith.events.jdbc.schema-initialization.enabled=true",
+                                        ModulithOutbox.BLOCKING + "=" + (this == BLOCKING_MODULITH));
                 };
         return application
                 .web(WebApplicationType.NONE)

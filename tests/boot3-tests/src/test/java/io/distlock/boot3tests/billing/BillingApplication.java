@@ -1,24 +1,24 @@
 package io.distlock.boot3tests.billing;
 
-import org.springframework.web.bind.annotation.RequestHeader;
-import org.springframework.http.ResponseEntity;
-import org.springframework.http.HttpStatus;
-import io.distlock.txn.remote.RemoteHeaders;
-import java.net.URI;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.remote.RemoteHeaders;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -68,7 +68,9 @@ public class BillingApplication {
 
         @PostMapping("/moved")
         public ResponseEntity<Void> moved() {
-            return ResponseEntity.status(HttpStatus.SEE_OTHER).location(URI.create("/context")).build();
+            return ResponseEntity.status(HttpStatus.SEE_OTHER)
+                    .location(URI.create("/context"))
+                    .build();
         }
 
         @GetMapping("/context")
@@ -78,7 +80,8 @@ public class BillingApplication {
 
         @GetMapping("/free")
         public String isFree() {
-            Optional<LockHandle> lock = locks.tryAcquire(LockRequest.of("shared").withWaitTime(Duration.ZERO));
+            Optional<LockHandle> lock =
+                    locks.tryAcquire(LockRequest.of("shared").withWaitTime(Duration.ZERO));
             lock.ifPresent(LockHandle::close);
             return String.valueOf(lock.isPresent());
         }

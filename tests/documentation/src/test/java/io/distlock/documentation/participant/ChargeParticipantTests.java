@@ -27,8 +27,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 class ChargeParticipantTests extends TransactionParticipantContract {
 
-    private final DataSource database = new DriverManagerDataSource(
-            "jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=%d".formatted(UUID.randomUUID(), TestTimeout.LIMIT.toMillis()));
+    private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=%d"
+            .formatted(UUID.randomUUID(), TestTimeout.LIMIT.toMillis()));
     private final JdbcClient jdbc = JdbcClient.create(database);
     private final ChargeParticipant charges = new ChargeParticipant(database);
     private final List<ChargeParticipant> instances = List.of(charges, new ChargeParticipant(database));

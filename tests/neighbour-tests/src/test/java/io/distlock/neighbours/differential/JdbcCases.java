@@ -168,7 +168,8 @@ final class JdbcCases {
                     w.required(() -> {
                         w.insert("a");
                         w.jdbc().execute("SET LOCAL search_path = information_schema");
-                        w.result(w.jdbc().queryForObject("SELECT set_config('app.tenant', ?, true)", String.class, "acme"));
+                        w.result(w.jdbc()
+                                .queryForObject("SELECT set_config('app.tenant', ?, true)", String.class, "acme"));
                         w.result(w.jdbc().queryForObject(current, String.class));
                     });
                     w.required(() -> w.result(w.jdbc().queryForObject(current, String.class)));

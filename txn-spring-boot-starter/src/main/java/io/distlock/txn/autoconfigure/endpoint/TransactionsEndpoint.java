@@ -7,7 +7,6 @@ import io.distlock.txn.autoconfigure.endpoint.ForcedResolutions.Result;
 import io.distlock.txn.spi.Decision;
 import java.util.Locale;
 import java.util.Optional;
-import org.springframework.lang.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -16,6 +15,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.lang.Nullable;
 
 /**
  * Shows the transactions that this process can see, and resolves one by force. Reading is allowed by default; resolving needs {@code

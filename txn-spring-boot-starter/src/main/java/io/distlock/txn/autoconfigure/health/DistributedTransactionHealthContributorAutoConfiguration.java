@@ -22,9 +22,8 @@ public final class DistributedTransactionHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"transactionsHealthContributor", "transactionsHealthIndicator"})
-    CheckIndicator transactionsHealthIndicator(
-            TransactionEngines engines, ObjectProvider<HealthDetails> more) {
-        return new CheckIndicator(new TransactionsHealthCheck(
-                engines, () -> more.orderedStream().toList()));
+    CheckIndicator transactionsHealthIndicator(TransactionEngines engines, ObjectProvider<HealthDetails> more) {
+        return new CheckIndicator(
+                new TransactionsHealthCheck(engines, () -> more.orderedStream().toList()));
     }
 }

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.health;
 
-import io.distlock.spring.health.HealthReport;
-import io.distlock.spring.health.HealthCheck;
 import io.distlock.concurrent.Waits;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthReport;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngines;

@@ -62,7 +62,9 @@ public final class CallTransports<T> {
 
     private T of(HttpTarget target, @Nullable Duration defaultReadTimeout) {
         TransportSettings overrides = new TransportSettings(
-                target.configuredConnectTimeout(), target.readTimeout(), clients.get().sslBundle(target).orElse(null));
+                target.configuredConnectTimeout(),
+                target.readTimeout(),
+                clients.get().sslBundle(target).orElse(null));
         TransportSettings fallbacks = new TransportSettings(target.connectTimeout(), defaultReadTimeout, null);
         return built.computeIfAbsent(overrides.orElse(settings).orElse(fallbacks), this::build);
     }

@@ -13,7 +13,10 @@ public final class HttpClientTransports {
     private HttpClientTransports() {}
 
     public static <T> CallTransports<T> create(
-            Supplier<TargetClients> clients, @Nullable HttpClientSettings settings, Function<HttpClientSettings, T> builder, T original) {
+            Supplier<TargetClients> clients,
+            @Nullable HttpClientSettings settings,
+            Function<HttpClientSettings, T> builder,
+            T original) {
         HttpClientSettings ofClient = Objects.requireNonNullElse(settings, HttpClientSettings.defaults());
         return new CallTransports<>(
                 clients,

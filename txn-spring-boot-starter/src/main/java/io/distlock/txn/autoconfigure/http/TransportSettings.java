@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
 /** The settings of a client that a target can override. A missing one is {@code null}. */
-public record TransportSettings(@Nullable Duration connectTimeout, @Nullable Duration readTimeout, @Nullable SslBundle sslBundle) {
+public record TransportSettings(
+        @Nullable Duration connectTimeout, @Nullable Duration readTimeout, @Nullable SslBundle sslBundle) {
 
     TransportSettings orElse(TransportSettings other) {
         return new TransportSettings(

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionManager;
@@ -75,8 +75,8 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
     }
 
     @SuppressWarnings("ReferenceEquality") // a failed commit replaces the method's exception
-    private @Nullable Object invokeAndReport(Method method, @Nullable Class<?> targetClass, InvocationCallback invocation)
-            throws Throwable {
+    private @Nullable Object invokeAndReport(
+            Method method, @Nullable Class<?> targetClass, InvocationCallback invocation) throws Throwable {
         AtomicReference<@Nullable Failure> failed = new AtomicReference<>();
         try {
             return super.invokeWithinTransaction(method, targetClass, () -> {

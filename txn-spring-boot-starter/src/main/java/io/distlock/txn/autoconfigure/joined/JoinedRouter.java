@@ -56,11 +56,10 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         this.preparesConnections = connecting != AbstractRoutingDataSource.class
                 && !connecting.getName().equals(DYNAMIC_ROUTER);
         ClassLoader loader = router.getClass().getClassLoader();
-        this.dynamicTransaction =
-                router instanceof AbstractRoutingDataSource || !ClassUtils.isPresent(DYNAMIC_TRANSACTIONS, loader)
-                        ? null
-                        : ClassUtils.getMethodIfAvailable(
-                                ClassUtils.resolveClassName(DYNAMIC_TRANSACTIONS, loader), "getXID");
+        this.dynamicTransaction = router instanceof AbstractRoutingDataSource
+                        || !ClassUtils.isPresent(DYNAMIC_TRANSACTIONS, loader)
+                ? null
+                : ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(DYNAMIC_TRANSACTIONS, loader), "getXID");
     }
 
     /** Joins the router's targets. Leaves the router unchanged, unless its own {@code getConnection()} has to reach their proxies. */
@@ -128,8 +127,8 @@ final class JoinedRouter implements DataSourceProxies.Connections {
 
     /** The router's transaction manager joins, and would otherwise report this connection as one that has escaped. */
     private static Connection accepted(Connection exempt) {
-        ProxyFactory factory = new ProxyFactory(Connection.class, (MethodInterceptor) invocation ->
-                (invocation.getMethod().getName().equals("isWrapperFor")
+        ProxyFactory factory = new ProxyFactory(Connection.class, (MethodInterceptor)
+                invocation -> (invocation.getMethod().getName().equals("isWrapperFor")
                                 && invocation.getArguments()[0] == JoinedWork.Handle.class)
                         ? Boolean.TRUE
                         : invocation.proceed());

@@ -25,7 +25,8 @@ final class CloudStreamBinder {
 
     /** Other serializers fail on bytes instead of changing them. Only warns, because bindings with native encoding are correct. */
     static void warnOfJsonSerializer(Environment environment, @Nullable ClassLoader classLoader) {
-        if (isPresent(classLoader) && environment.getProperty(VALUE_SERIALIZER, "").endsWith("JsonSerializer")) {
+        if (isPresent(classLoader)
+                && environment.getProperty(VALUE_SERIALIZER, "").endsWith("JsonSerializer")) {
             logger.warn(
                     ("Spring Cloud Stream's Kafka binder inherits the JSON serializer in %s, so bindings without use-native-encoding or a"
                                     + " serializer of their own send Base64 strings. If you set it for transactional messages, remove it. %s")

@@ -89,7 +89,9 @@ final class CommitHooks implements BeanPostProcessor {
     }
 
     private Optional<Running> of(ConnectionHolder holder) {
-        return transactions().filter(transaction -> holder.equals(transaction.holder)).findFirst();
+        return transactions()
+                .filter(transaction -> holder.equals(transaction.holder))
+                .findFirst();
     }
 
     private Stream<Running> transactions() {
@@ -100,9 +102,7 @@ final class CommitHooks implements BeanPostProcessor {
 
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-            if (failure == null
-                    && execution instanceof DefaultTransactionStatus status
-                    && status.isNewTransaction()) {
+            if (failure == null && execution instanceof DefaultTransactionStatus status && status.isNewTransaction()) {
                 Deque<Running> transactions = running.get();
                 if (transactions == null) {
                     transactions = new ArrayDeque<>(2);
@@ -114,14 +114,17 @@ final class CommitHooks implements BeanPostProcessor {
 
         @Override
         public void beforeCommit(TransactionExecution execution) {
-            transactions().filter(one -> execution.equals(one.status)).findFirst().ifPresent(transaction -> {
-                // The flush waits for row locks, and its callbacks can send more messages.
-                if (!transaction.actions.isEmpty() && HAS_JPA && Jpa.flushesAtCommit()) {
-                    transaction.status.flush();
-                }
-                transaction.isCommitting = true;
-                transaction.actions.values().forEach(Runnable::run);
-            });
+            transactions()
+                    .filter(one -> execution.equals(one.status))
+                    .findFirst()
+                    .ifPresent(transaction -> {
+                        // The flush waits for row locks, and its callbacks can send more messages.
+                        if (!transaction.actions.isEmpty() && HAS_JPA && Jpa.flushesAtCommit()) {
+                            transaction.status.flush();
+                        }
+                        transaction.isCommitting = true;
+                        transaction.actions.values().forEach(Runnable::run);
+                    });
         }
 
         @Override
@@ -154,8 +157,9 @@ final class CommitHooks implements BeanPostProcessor {
                             && holder.isSynchronizedWithTransaction()
                             && holder.getEntityManager().isOpen()
                             && !"MANUAL"
-                                    .equalsIgnoreCase(String.valueOf(
-                                            holder.getEntityManager().getProperties().get("org.hibernate.flushMode"))));
+                                    .equalsIgnoreCase(String.valueOf(holder.getEntityManager()
+                                            .getProperties()
+                                            .get("org.hibernate.flushMode"))));
         }
     }
 }

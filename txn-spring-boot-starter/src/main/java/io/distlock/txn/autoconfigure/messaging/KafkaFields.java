@@ -20,7 +20,9 @@ final class KafkaFields {
                 record.topic(),
                 length(record.key())
                         + length(record.value())
-                        + Stream.of(headers).mapToLong(header -> length(header.value())).sum());
+                        + Stream.of(headers)
+                                .mapToLong(header -> length(header.value()))
+                                .sum());
         Map<String, String> fields = new HashMap<>();
         put(fields, StoredMessage.KEY, record.key());
         put(fields, "value", record.value());

@@ -205,8 +205,8 @@ final class KafkaSender implements AutoCloseable {
             if (!(failure instanceof TimeoutException)) {
                 failed(failure);
             } else if (waitedMillis >= session.waitMillis) {
-                failed(new TimeoutException(String.valueOf(failure.getMessage())
-                        .replaceFirst("\\b0 ms", waitedMillis + " ms")));
+                failed(new TimeoutException(
+                        String.valueOf(failure.getMessage()).replaceFirst("\\b0 ms", waitedMillis + " ms")));
             } else {
                 long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
                 CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)

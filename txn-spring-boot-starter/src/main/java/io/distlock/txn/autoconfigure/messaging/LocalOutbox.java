@@ -98,8 +98,9 @@ final class LocalOutbox {
         Completion completion = new Completion(messages, holder);
         completion.awaitsWrite = hooks.beforeCommit(holder, completion::write);
         if (outbox.isOrdered() && !hooks.observes(holder) && !hasWarned.getAndSet(true)) {
-            logger.warn("A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it"
-                    + " is sent, and not at the commit. Send it after the locks are acquired, or declare the manager as a bean");
+            logger.warn(
+                    "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it"
+                            + " is sent, and not at the commit. Send it after the locks are acquired, or declare the manager as a bean");
         }
         TransactionSynchronizationManager.registerSynchronization(completion);
         return completion;

@@ -28,7 +28,8 @@ final class MessageSchema {
     /** A database that does not answer only fails the startup if the tables are to be created. */
     static void prepare(DataSource dataSource, MessageTable table, SchemaInitialization initialization) {
         boolean creates = initialization == SchemaInitialization.ALWAYS
-                || (initialization == SchemaInitialization.EMBEDDED && EmbeddedDatabaseConnection.isEmbedded(dataSource));
+                || (initialization == SchemaInitialization.EMBEDDED
+                        && EmbeddedDatabaseConnection.isEmbedded(dataSource));
         String script = SCRIPT.formatted("<platform>");
         try (Connection connection = dataSource.getConnection()) {
             script = SCRIPT.formatted(SqlDialect.of(connection).platform());
@@ -40,7 +41,8 @@ final class MessageSchema {
                     PROBLEM + ": " + e.getMessage(), "Use one of these databases, or remove the property.");
         } catch (SQLException e) {
             if (creates) {
-                throw new DataAccessResourceFailureException(PROBLEM + ", which cannot be created: " + e.getMessage(), e);
+                throw new DataAccessResourceFailureException(
+                        PROBLEM + ", which cannot be created: " + e.getMessage(), e);
             }
             logger.debug("The database of messages does not answer", e);
         }

@@ -28,8 +28,8 @@ final class HiddenConfiguration {
         return Stream.of("config/application.", "application.")
                 .flatMap(name -> Stream.of("properties", "yml", "yaml").map(name::concat))
                 .flatMap(file -> documents(resources, file))
-                .filter(document ->
-                        !document.bind("spring.config.activate.on-profile", NAMES).isBound())
+                .filter(document -> !document.bind("spring.config.activate.on-profile", NAMES)
+                        .isBound())
                 .map(document -> String.join(
                         ",", document.bind(ServiceList.PROPERTY, NAMES).orElseGet(List::of)))
                 .filter(services -> !services.isBlank())

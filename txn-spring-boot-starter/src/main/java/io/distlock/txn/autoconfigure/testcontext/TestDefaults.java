@@ -64,9 +64,10 @@ final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         if (context.getEnvironment().getPropertySources().contains(SOURCE)
                 && beans.getBeanNamesForType(TransactionEngines.class, false, false).length > 0) {
-            logger.warn(("In this test, transactions are neither propagated to other services nor accepted from them. Set %s to test"
-                            + " with real services.")
-                    .formatted(SECRET));
+            logger.warn(
+                    ("In this test, transactions are neither propagated to other services nor accepted from them. Set %s to test"
+                                    + " with real services.")
+                            .formatted(SECRET));
         }
     }
 

@@ -121,9 +121,9 @@ class JoinedManagersTests {
     @Test
     void overloadOfATemplateMethodIsLeftAlone() {
         service.withBean("overloading", Overloading.class, () -> new Overloading(database()))
-                .run(context -> commit(
-                        context, () -> assertThat(context.getBean(Overloading.class).doBegin("a"))
-                                .isEqualTo("a")));
+                .run(context -> commit(context, () -> assertThat(
+                                context.getBean(Overloading.class).doBegin("a"))
+                        .isEqualTo("a")));
     }
 
     private static void writeOrderInsideNewAudit(ApplicationContext context, String orders) {

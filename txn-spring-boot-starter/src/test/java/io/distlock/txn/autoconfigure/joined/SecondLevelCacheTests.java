@@ -66,7 +66,9 @@ class SecondLevelCacheTests {
                 insert(database, "b");
                 entities.find(Note.class, "b");
             });
-            softly.assertThat(entities.find(Note.class, "b")).as("no local transaction").isNull();
+            softly.assertThat(entities.find(Note.class, "b"))
+                    .as("no local transaction")
+                    .isNull();
 
             rollBack(context, () -> {
                 insert(database, "c");
@@ -74,7 +76,9 @@ class SecondLevelCacheTests {
             });
             softly.assertThat(names.get()).as("query").isEmpty();
 
-            softly.assertThat(output.getAll().contains("second-level cache")).as("warning").isTrue();
+            softly.assertThat(output.getAll().contains("second-level cache"))
+                    .as("warning")
+                    .isTrue();
             softly.assertAll();
         });
     }

@@ -119,7 +119,8 @@ class BrokerSerializationTests {
 
         assertRejected(plain.withTemplate("routing"), "routing connection factory");
         assertRejected(RabbitMessage.of("shop", "placed", new Placed(7)).withTemplate("plain"), "Serializable");
-        assertRejected(RabbitMessage.of("shop", "placed", new byte[800_000]).withTemplate("plain"), "it has 800000 bytes");
+        assertRejected(
+                RabbitMessage.of("shop", "placed", new byte[800_000]).withTemplate("plain"), "it has 800000 bytes");
         assertRejected(plain.withHeader("big", "x".repeat(140_000)), "its headers have");
         assertRejected(plain.withHeader("n".repeat(300), "x"), "too long");
         assertThatIllegalArgumentException().isThrownBy(() -> RabbitMessage.of("shop", "é".repeat(128), "x"));
@@ -127,7 +128,8 @@ class BrokerSerializationTests {
 
     @Test
     void errorsForTestDoublesNameTheRecorder() {
-        beans.registerSingleton("mockFactory", new KafkaTemplate<>(new MockProducerFactory<>(() -> new MockProducer<>())));
+        beans.registerSingleton(
+                "mockFactory", new KafkaTemplate<>(new MockProducerFactory<>(() -> new MockProducer<>())));
         beans.registerSingleton("mockKafka", mock(KafkaTemplate.class));
         beans.registerSingleton("mockRabbit", mock(RabbitTemplate.class));
 

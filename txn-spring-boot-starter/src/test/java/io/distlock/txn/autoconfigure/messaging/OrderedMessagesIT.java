@@ -1,12 +1,10 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import io.distlock.txn.messaging.MessageRelay;
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.distlock.concurrent.Waits;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.SqlRecords;
@@ -19,6 +17,7 @@ import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.engine.ProtocolProbe;
 import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.MessageTable;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -90,7 +90,8 @@ class OrderedMessagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"distlock.txn.xa.enabled=false", "distlock.txn.xa.enabled=true", "distlock.txn.services=orders"})
+    @ValueSource(
+            strings = {"distlock.txn.xa.enabled=false", "distlock.txn.xa.enabled=true", "distlock.txn.services=orders"})
     void transactionThatWaitsForARowLockFollowsEvenIfItHasSentFirst(String mode) {
         instance(database()).withPropertyValues(mode).withBean(Stock.class).run(context -> {
             Runnable lock = () -> context.getBean(JdbcTemplate.class).update(LOCK_ROW);
@@ -118,9 +119,8 @@ class OrderedMessagesIT {
                         context,
                         work -> template.executeWithoutResult(status -> work.run()),
                         () -> SharedEntityManagerCreator.createSharedEntityManager(factory)
-                                        .find(Item.class, 1)
-                                        .pieces =
-                                -1);
+                                .find(Item.class, 1)
+                                .pieces = -1);
             }
         });
     }
@@ -144,7 +144,8 @@ class OrderedMessagesIT {
         RELAY_LOG.setLevel(Level.WARN);
         broker.answer = new CompletableFuture<>();
         instance(ServiceDatabase.create(server, "h2"))
-                .withPropertyValues("distlock.txn.messages.ordered=" + ordered, "distlock.txn.messages.retry-interval=1s")
+                .withPropertyValues(
+                        "distlock.txn.messages.ordered=" + ordered, "distlock.txn.messages.retry-interval=1s")
                 .run(context -> {
                     local(context, () -> send(context, "a"));
 
@@ -230,11 +231,13 @@ class OrderedMessagesIT {
 
         transaction.accept(() -> {
             context.getBean(JdbcTemplate.class).update(LOCK_ROW);
-            inBackground(waiter, () -> transaction.accept(() -> {
-                send(context, "waiter");
-                sent.complete(null);
-                lock.run();
-            }));
+            inBackground(
+                    waiter,
+                    () -> transaction.accept(() -> {
+                        send(context, "waiter");
+                        sent.complete(null);
+                        lock.run();
+                    }));
             Waits.join(sent);
             send(context, "holder");
         });
@@ -298,8 +301,9 @@ class OrderedMessagesIT {
     }
 
     private static void awaitNone(ServiceDatabase database, String rows) {
-        await().atMost(TestTimeout.LIMIT)
-                .until(() -> database.jdbc().queryForList("SELECT 1 FROM " + rows + " LIMIT 1").isEmpty());
+        await().atMost(TestTimeout.LIMIT).until(() -> database.jdbc()
+                .queryForList("SELECT 1 FROM " + rows + " LIMIT 1")
+                .isEmpty());
     }
 
     private static String script(String name, ServiceDatabase database) {
@@ -385,7 +389,8 @@ class OrderedMessagesIT {
         @Override
         public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
             // The template carries the value, because several fields have no fixed order in a fixture.
-            return new StoredMessage(id, name(), String.valueOf(message.value()), message.topic(), Map.of("key", "one"));
+            return new StoredMessage(
+                    id, name(), String.valueOf(message.value()), message.topic(), Map.of("key", "one"));
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
@@ -33,6 +32,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
@@ -224,8 +224,9 @@ class TransactionalMessagesTests {
                         .isThrownBy(() -> app.local(Propagation.NESTED, () -> app.sendAndFail("nested")));
                 app.local(Propagation.NESTED, () -> app.send("b"));
             });
-            app.local(Propagation.REQUIRED, () -> TransactionSynchronizationManager.registerSynchronization(
-                    new TransactionSynchronization() {
+            app.local(
+                    Propagation.REQUIRED,
+                    () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                         @Override
                         public void beforeCompletion() {
                             app.send("c");
@@ -402,7 +403,8 @@ class TransactionalMessagesTests {
                     .isEmpty());
             await().atMost(TestTimeout.LIMIT)
                     .until(() -> !context.getBean(Outbox.class).isOrdered()
-                            || jdbc().queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
+                            || jdbc().queryForList("SELECT 1 FROM distlock_txn_message")
+                                    .isEmpty());
         }
     }
 

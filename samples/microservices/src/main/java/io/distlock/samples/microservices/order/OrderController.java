@@ -28,8 +28,7 @@ class OrderController {
         } catch (DuplicateKeyException retry) {
             return orders.find(order.id())
                     .filter(order::equals)
-                    .orElseThrow(
-                            () -> new ResponseStatusException(HttpStatusCode.valueOf(422), "The id is taken"));
+                    .orElseThrow(() -> new ResponseStatusException(HttpStatusCode.valueOf(422), "The id is taken"));
         }
     }
 

@@ -1,15 +1,15 @@
 package io.distlock.consensus.autoconfigure.health;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import io.distlock.spring.health.HealthReport;
-import io.distlock.spring.health.HealthChecks;
-import io.distlock.spring.health.HealthCheck;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
 import io.distlock.consensus.engine.AcceptorStatus;
 import io.distlock.consensus.engine.GroupStatus;
 import io.distlock.consensus.engine.Standing;
 import io.distlock.consensus.paxos.AcceptorMark;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthChecks;
+import io.distlock.spring.health.HealthReport;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * which the usual aggregation passes over; without a majority it is {@code DOWN}. Thread-safe.
  */
 public final class ConsensusHealthChecks implements HealthChecks {
-
 
     private static final int ANSWER_SECONDS_MAX = 10;
 
@@ -52,7 +51,8 @@ public final class ConsensusHealthChecks implements HealthChecks {
     }
 
     private static void describe(Exception failure, HealthReport report) {
-        report.withDetail("error", failure.getClass().getName() + ": " + failure.getMessage()).down();
+        report.withDetail("error", failure.getClass().getName() + ": " + failure.getMessage())
+                .down();
     }
 
     private void describe(GroupStatus status, int seat, HealthReport report) {

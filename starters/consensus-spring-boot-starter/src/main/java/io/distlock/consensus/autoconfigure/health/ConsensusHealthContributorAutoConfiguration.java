@@ -1,8 +1,8 @@
 package io.distlock.consensus.autoconfigure.health;
 
-import io.distlock.spring.health.ChecksContributor;
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
+import io.distlock.spring.health.ChecksContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

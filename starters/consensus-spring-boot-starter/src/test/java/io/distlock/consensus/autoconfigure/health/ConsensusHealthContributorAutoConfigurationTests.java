@@ -1,10 +1,10 @@
 package io.distlock.consensus.autoconfigure.health;
 
-import io.distlock.spring.health.ChecksContributor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
 import io.distlock.consensus.autoconfigure.MemoryNodes;
+import io.distlock.spring.health.ChecksContributor;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,8 +32,8 @@ class ConsensusHealthContributorAutoConfigurationTests {
 
     @Test
     void applicationWithoutNodesHasNoComponents() {
-        runner.run(context -> assertThat(context.getBean(ChecksContributor.class).stream())
-                .isEmpty());
+        runner.run(context ->
+                assertThat(context.getBean(ChecksContributor.class).stream()).isEmpty());
     }
 
     @Test
@@ -64,8 +64,7 @@ class ConsensusHealthContributorAutoConfigurationTests {
 
             nodes.away("a", false);
             nodes.wipe("c");
-            assertThat(statuses(contributor))
-                    .containsExactly(Status.UP, Status.UP, new Status("QUARANTINED"));
+            assertThat(statuses(contributor)).containsExactly(Status.UP, Status.UP, new Status("QUARANTINED"));
             assertThat(aggregate(contributor)).isEqualTo(Status.UP);
             assertThat(health(contributor, "c").getDetails().get("reason").toString())
                     .contains("is empty");

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import io.distlock.txn.autoconfigure.http.TargetClients.Sending;

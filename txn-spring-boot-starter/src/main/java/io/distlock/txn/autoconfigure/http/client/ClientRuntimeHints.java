@@ -15,6 +15,9 @@ final class ClientRuntimeHints implements RuntimeHintsRegistrar {
         for (String type : List.of(RestClients.CLIENT, RestClients.REQUEST, RestTemplateGuard.ACCESSOR)) {
             hints.reflection().registerType(TypeReference.of(type), MemberCategory.ACCESS_DECLARED_FIELDS);
         }
-        hints.reflection().registerType(TypeReference.of("org.springframework.web.client.RestTemplate"), MemberCategory.INVOKE_PUBLIC_METHODS);
+        hints.reflection()
+                .registerType(
+                        TypeReference.of("org.springframework.web.client.RestTemplate"),
+                        MemberCategory.INVOKE_PUBLIC_METHODS);
     }
 }

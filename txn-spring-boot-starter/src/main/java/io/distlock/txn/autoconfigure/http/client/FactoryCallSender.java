@@ -1,9 +1,8 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import org.springframework.util.StreamUtils;
-import java.io.OutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +16,7 @@ import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.util.StreamUtils;
 
 /**
  * Sends calls through any request factory. Another thread waits for the response, because a factory takes no timeout for a single request,

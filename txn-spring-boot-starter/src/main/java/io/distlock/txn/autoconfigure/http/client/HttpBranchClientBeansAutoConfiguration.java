@@ -1,7 +1,5 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.ImportRuntimeHints;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetClients;
@@ -11,6 +9,8 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
 
@@ -34,12 +34,12 @@ public final class HttpBranchClientBeansAutoConfiguration {
     @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
     static class Groups {
 
-    @Bean
-    RestClientHttpServiceGroupConfigurer httpBranchRestClientGroups(
-            ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
-        BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
-        return groups -> groups.forEachClient((group, builder) ->
-                RestClients.attach(builder, interceptor.optIn("HTTP service group '%s'".formatted(group.name()))));
-    }
+        @Bean
+        RestClientHttpServiceGroupConfigurer httpBranchRestClientGroups(
+                ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
+            BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
+            return groups -> groups.forEachClient((group, builder) ->
+                    RestClients.attach(builder, interceptor.optIn("HTTP service group '%s'".formatted(group.name()))));
+        }
     }
 }

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.BlockingClient;
+import io.distlock.txn.autoconfigure.http.Headers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

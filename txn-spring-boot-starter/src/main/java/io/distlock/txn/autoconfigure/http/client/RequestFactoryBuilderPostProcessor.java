@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
+import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import java.net.http.HttpClient;
 import java.util.function.Function;

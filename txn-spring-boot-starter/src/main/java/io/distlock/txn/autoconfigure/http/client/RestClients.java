@@ -52,7 +52,8 @@ public final class RestClients {
         // interceptors does, and restores an interceptor that the application removed.
         interceptor.restored().addTo(chain);
         Field predicate = fields.buffering();
-        var buffering = predicate == null ? null : (BiPredicate<URI, HttpMethod>) ReflectionUtils.getField(predicate, client);
+        var buffering =
+                predicate == null ? null : (BiPredicate<URI, HttpMethod>) ReflectionUtils.getField(predicate, client);
         ReflectionUtils.setField(
                 fields.intercepting(),
                 client,

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import org.springframework.util.ClassUtils;
 import java.lang.reflect.Field;
 import java.net.URI;
 import java.util.List;
@@ -13,6 +12,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInitializer;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.web.client.RestTemplate;
 

@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.remote.RemoteHeaders;

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches.Done;
 import io.distlock.txn.autoconfigure.incoming.IncomingRequest;

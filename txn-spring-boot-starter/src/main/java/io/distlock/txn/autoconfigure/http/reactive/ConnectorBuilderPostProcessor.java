@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.DeclaredBeans;
+import io.distlock.txn.autoconfigure.http.HttpClientTransports;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import java.net.http.HttpClient;
 import java.util.function.Function;
@@ -34,7 +34,8 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
         Function<HttpClientSettings, ClientHttpConnector> connectors = connectors(builder, name);
         ClientHttpConnectorBuilder<ClientHttpConnector> decorated = settings -> {
             ClientHttpConnector connector = builder.build(settings);
-            return new BranchConnector(connector, HttpClientTransports.create(clients, settings, connectors, connector));
+            return new BranchConnector(
+                    connector, HttpClientTransports.create(clients, settings, connectors, connector));
         };
         return decorated;
     }
@@ -43,7 +44,8 @@ record ConnectorBuilderPostProcessor(Supplier<TargetClients> clients, DeclaredBe
             ClientHttpConnectorBuilder<?> builder, String name) {
         // A default pool can be small, and calls that wait for a row would fill it.
         if (beans.isBootDefault(name, ClientHttpConnectorBuilderCustomizer.class)) {
-            return settings -> PooledConnector.create(clients.get(), settings.withReadTimeout(null), settings.readTimeout());
+            return settings ->
+                    PooledConnector.create(clients.get(), settings.withReadTimeout(null), settings.readTimeout());
         }
         if (!(builder instanceof JdkClientHttpConnectorBuilder jdk)) {
             return builder::build;

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import org.springframework.context.annotation.Configuration;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
@@ -29,11 +29,11 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
     @ConditionalOnClass(WebClientHttpServiceGroupConfigurer.class)
     static class Groups {
 
-    @Bean
-    WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
-        return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
-                        () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
-                .addTo(builder));
-    }
+        @Bean
+        WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
+            return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
+                            () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
+                    .addTo(builder));
+        }
     }
 }

@@ -19,12 +19,12 @@ public final class PooledConnector {
     private PooledConnector() {}
 
     /** Takes the read timeout apart from the other settings, because the JDK applies it to each request. */
-    public static ClientHttpConnector create(TargetClients clients, HttpClientSettings connection, @Nullable Duration readTimeout) {
+    public static ClientHttpConnector create(
+            TargetClients clients, HttpClientSettings connection, @Nullable Duration readTimeout) {
         HttpClient client = new JdkHttpClientBuilder()
                 .withCustomizer(builder -> builder.version(HttpClient.Version.HTTP_1_1))
                 .build(connection);
-        JdkClientHttpConnector connector =
-                new JdkClientHttpConnector(clients.pooled(client));
+        JdkClientHttpConnector connector = new JdkClientHttpConnector(clients.pooled(client));
         Optional.ofNullable(readTimeout).ifPresent(connector::setReadTimeout);
         return (method, uri, callback) -> connector.connect(method, uri, request -> {
             // This connector cannot decompress responses.

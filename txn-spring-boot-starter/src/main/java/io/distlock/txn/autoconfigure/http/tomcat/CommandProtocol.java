@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
-import org.springframework.web.util.UriUtils;
 import java.nio.charset.StandardCharsets;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.springframework.web.util.UriUtils;
 
 /** Tomcat's default protocol with a {@link CommandEndpoint}. Public because Tomcat creates it by name. */
 public final class CommandProtocol extends Http11NioProtocol {
@@ -21,7 +21,8 @@ public final class CommandProtocol extends Http11NioProtocol {
     /** Reserves threads for the commands below a context path, if the connector has this protocol. */
     public static void reserveThreads(Connector connector, String contextPath) {
         if (connector.getProtocolHandler() instanceof CommandProtocol protocol) {
-            protocol.reserveThreadsFor(UriUtils.encodePath(contextPath + IncomingBranches.PATH, StandardCharsets.UTF_8));
+            protocol.reserveThreadsFor(
+                    UriUtils.encodePath(contextPath + IncomingBranches.PATH, StandardCharsets.UTF_8));
         }
     }
 

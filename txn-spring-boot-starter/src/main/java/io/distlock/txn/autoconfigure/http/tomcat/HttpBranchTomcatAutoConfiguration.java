@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
-import org.apache.tomcat.util.net.SocketWrapperBase;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,7 +32,8 @@ public final class HttpBranchTomcatAutoConfiguration {
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> httpBranchTomcatCustomizer() {
         return factory -> {
             factory.setProtocol(CommandProtocol.replacing(factory.getProtocol()));
-            factory.addConnectorCustomizers(connector -> CommandProtocol.reserveThreads(connector, factory.getContextPath()));
+            factory.addConnectorCustomizers(
+                    connector -> CommandProtocol.reserveThreads(connector, factory.getContextPath()));
         };
     }
 }
