@@ -5,9 +5,10 @@ import path from 'node:path';
 
 const SOURCES = '/src/main/java';
 
+// The adapter for Spring Boot 3 has no API, and its libraries conflict with those of the other modules.
 const descriptions = execFileSync('git', ['ls-files', `*${SOURCES}/*/package-info.java`], {encoding: 'utf8'})
     .split('\n')
-    .filter(file => file && !/^(samples|tests)\/|\/src\/it\//.test(file));
+    .filter(file => file && !/^(samples|tests|modules\/distlock-spring-boot3)\/|\/src\/it\//.test(file));
 const modules = [...new Set(descriptions.map(file => file.slice(0, file.indexOf(SOURCES))))];
 
 /** Whether a package declares API other than auto-configurations, which have no public members. */

@@ -31,6 +31,12 @@ final class Deployment implements AutoCloseable {
         }
     }
 
+    /** Creates a database for another application, and returns its URL. */
+    String createDatabase(String name) {
+        server.createDatabase(name);
+        return server.jdbcUrl(name);
+    }
+
     JdbcClient database(String service) {
         return JdbcClient.create(DatabaseUrl.dataSource(server.jdbcUrl(service + "_db")));
     }
@@ -62,6 +68,7 @@ final class Deployment implements AutoCloseable {
                                 .query()
                                 .listOfRows())
                         .isEmpty();
+                assertThat(hasOrderedMessages(database(service))).isFalse();
             }
             assertThat(server.preparedTransactions()).isZero();
         });
@@ -70,6 +77,15 @@ final class Deployment implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+    }
+
+    private static boolean hasOrderedMessages(JdbcClient database) {
+        return database.sql("SELECT to_regclass('distlock_txn_message') IS NOT NULL")
+                        .query(Boolean.class)
+                        .single()
+                && database.sql("SELECT EXISTS (SELECT 1 FROM distlock_txn_message)")
+                        .query(Boolean.class)
+                        .single();
     }
 
     private int port(String service) {

@@ -7,7 +7,6 @@ import io.distlock.txn.autoconfigure.endpoint.ForcedResolutions.Result;
 import io.distlock.txn.spi.Decision;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -16,12 +15,14 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.lang.Nullable;
 
 /**
  * Shows the transactions that this process can see, and resolves one by force. Reading is allowed by default; resolving needs {@code
  * management.endpoint.transactions.access=unrestricted}.
  */
 @Endpoint(id = "transactions", defaultAccess = Access.READ_ONLY)
+@SuppressWarnings("deprecation") // Spring Boot 3.5 recognizes optional parameters only by Spring's own @Nullable
 class TransactionsEndpoint {
 
     private static final int STATUS_CONFLICT = 409;

@@ -2,12 +2,14 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
@@ -62,9 +64,21 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
     @Override
     public void send(StoredMessage message) throws Exception {
-        KafkaTemplate<?, ?> template = (KafkaTemplate<?, ?>) templates.get(message.template());
-        senders.computeIfAbsent(factoryOf(template, message.destination()), KafkaSender::new)
-                .send(KafkaFields.toRecord(message.destination(), message.fields()));
+        try {
+            Waits.get(senderOf(message).start(message).result());
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    @Override
+    public Optional<Publication> start(StoredMessage message) {
+        return Optional.of(senderOf(message).start(message));
+    }
+
+    @Override
+    public void abort() {
+        senders.values().forEach(KafkaSender::close);
     }
 
     @Override
@@ -73,10 +87,16 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
         serializers.values().forEach(KafkaSerializers::close);
     }
 
+    private KafkaSender senderOf(StoredMessage message) {
+        KafkaTemplate<?, ?> template = (KafkaTemplate<?, ?>) templates.get(message.template());
+        return senders.computeIfAbsent(factoryOf(template, message.destination()), KafkaSender::new);
+    }
+
     private static ProducerRecord<Object, Object> record(
             KafkaTemplate<?, ?> template, KafkaMessage message, String id, Map<String, String> context) {
         ProducerRecord<?, ?> source = message.value() instanceof Message<?> spring
-                ? template.getMessageConverter().fromMessage(spring, message.topic())
+                ? Templates.required(template.getMessageConverter(), "The KafkaTemplate has no message converter")
+                        .fromMessage(spring, message.topic())
                 : new ProducerRecord<>(message.topic(), message.value());
         Headers headers = new RecordHeaders(source.headers().toArray());
         context.forEach((header, value) -> set(headers, header, value));
@@ -99,9 +119,10 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     }
 
     private static ProducerFactory<?, ?> factoryOf(KafkaTemplate<?, ?> template, String topic) {
-        return template instanceof RoutingKafkaTemplate routing
+        ProducerFactory<?, ?> factory = template instanceof RoutingKafkaTemplate routing
                 ? routing.getProducerFactory(topic)
                 : template.getProducerFactory();
+        return Templates.required(factory, "The KafkaTemplate has no producer factory");
     }
 
     /** The template has a setter for it, but no getter. */

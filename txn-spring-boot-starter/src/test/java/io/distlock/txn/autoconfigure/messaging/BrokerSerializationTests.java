@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.OutgoingMessage;
@@ -12,6 +13,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -22,6 +24,7 @@ import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.mock.MockProducerFactory;
 import org.springframework.kafka.support.KafkaHeaders;
 import org.springframework.kafka.support.converter.StringJacksonJsonMessageConverter;
 import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
@@ -102,6 +105,8 @@ class BrokerSerializationTests {
         assertRejected(
                 KafkaMessage.of("orders", new Placed(7)).withTemplate("small"), "StringSerializer cannot", "Placed");
         assertRejected(KafkaMessage.of("orders", "x".repeat(1000)).withTemplate("small"), "max.request.size is 1000");
+        kafka("plain", Map.of());
+        assertRejected(KafkaMessage.of("orders", "x".repeat(800_000)).withTemplate("plain"), "too large: it has 8000");
         assertRejected(KafkaMessage.of("orders", "x").withTemplate("partitioned"), "withPartition()");
         assertThatIllegalArgumentException().isThrownBy(() -> KafkaMessage.of("my orders", "x"));
     }
@@ -114,9 +119,25 @@ class BrokerSerializationTests {
 
         assertRejected(plain.withTemplate("routing"), "routing connection factory");
         assertRejected(RabbitMessage.of("shop", "placed", new Placed(7)).withTemplate("plain"), "Serializable");
+        assertRejected(
+                RabbitMessage.of("shop", "placed", new byte[800_000]).withTemplate("plain"), "it has 800000 bytes");
         assertRejected(plain.withHeader("big", "x".repeat(140_000)), "its headers have");
         assertRejected(plain.withHeader("n".repeat(300), "x"), "too long");
         assertThatIllegalArgumentException().isThrownBy(() -> RabbitMessage.of("shop", "é".repeat(128), "x"));
+    }
+
+    @Test
+    void errorsForTestDoublesNameTheRecorder() {
+        beans.registerSingleton(
+                "mockFactory", new KafkaTemplate<>(new MockProducerFactory<>(() -> new MockProducer<>())));
+        beans.registerSingleton("mockKafka", mock(KafkaTemplate.class));
+        beans.registerSingleton("mockRabbit", mock(RabbitTemplate.class));
+
+        assertRejected(KafkaMessage.of("orders", "x").withTemplate("mockFactory"), "@RecordMessages");
+        assertRejected(KafkaMessage.of("orders", "x").withTemplate("mockKafka"), "@RecordMessages");
+        assertRejected(
+                KafkaMessage.of("orders", new GenericMessage<>("x")).withTemplate("mockKafka"), "@RecordMessages");
+        assertRejected(RabbitMessage.of("shop", "placed", "x"), "@RecordMessages");
     }
 
     private KafkaTemplate<Object, Object> kafka(String name, Map<String, Object> settings) {

@@ -2,6 +2,7 @@ package io.distlock.consensus.autoconfigure.health;
 
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
+import io.distlock.spring.health.ChecksContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,7 +20,7 @@ public final class ConsensusHealthContributorAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = {"consensusHealthContributor", "consensusHealthIndicator"})
-    ConsensusHealthContributor consensusHealthContributor(ConsensusGroup group) {
-        return new ConsensusHealthContributor(group);
+    ChecksContributor consensusHealthContributor(ConsensusGroup group) {
+        return new ChecksContributor(new ConsensusHealthChecks(group));
     }
 }

@@ -8,6 +8,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
@@ -24,10 +25,15 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
     }
 
     /** For applications without Spring Boot's client module, which applies the customizers to groups. */
-    @Bean
-    WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
-        return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
-                        () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
-                .addTo(builder));
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(WebClientHttpServiceGroupConfigurer.class)
+    static class Groups {
+
+        @Bean
+        WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
+            return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
+                            () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
+                    .addTo(builder));
+        }
     }
 }

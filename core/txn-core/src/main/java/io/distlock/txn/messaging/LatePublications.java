@@ -1,0 +1,129 @@
+package io.distlock.txn.messaging;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs what a paused former owner publishes when it resumes, which no broker can refuse. It can only hold messages that were stored when
+ * its slots were taken over. For their lanes, the new owner remembers the last delivered message, and repeats it once the former owner has
+ * left the roster. Confined to the relay's thread.
+ */
+final class LatePublications {
+
+    private static final long WEIGHT_MAX = 16_000_000;
+    private static final int WEIGHT_OF_LANE = 100;
+
+    private final List<Takeover> takeovers = new ArrayList<>();
+    private final Map<Long, Watch> lanes = new HashMap<>();
+    private long weight;
+
+    private record Takeover(String formerOwner, int slots, long lastId) {}
+
+    private static final class Watch {
+
+        /** Null while only one message was delivered, whose duplicate overtakes nothing. */
+        private @Nullable StoredMessage last;
+
+        private int weight = WEIGHT_OF_LANE;
+        private boolean hasDelivered;
+        private boolean isDue;
+    }
+
+    /** @param lastId the highest id in the table after the takeover */
+    void tookOver(String formerOwner, int slots, long lastId) {
+        takeovers.add(new Takeover(formerOwner, slots, lastId));
+    }
+
+    /** The slots that cannot be handed over, because this knowledge would be lost. */
+    int slots() {
+        return lanes.keySet().stream().mapToInt(Lane::slotBit).reduce(awaitedSlots(), (one, other) -> one | other);
+    }
+
+    void loaded(MessageStore.Row row) {
+        if (!takeovers.isEmpty()
+                && weight < WEIGHT_MAX / 2
+                && takeovers.stream().anyMatch(one -> Lane.isIn(row.lane(), one.slots()) && row.id() <= one.lastId())
+                && lanes.putIfAbsent(row.lane(), new Watch()) == null) {
+            weight += WEIGHT_OF_LANE;
+        }
+    }
+
+    void delivered(MessageStore.Row row, StoredMessage message) {
+        Watch watch = lanes.get(row.lane());
+        if (watch != null) {
+            weight -= watch.weight;
+            boolean keeps = watch.hasDelivered && weight + row.length() < WEIGHT_MAX;
+            watch.hasDelivered = true;
+            watch.last = keeps ? message : null;
+            watch.weight = keeps ? row.length() + Window.OVERHEAD : WEIGHT_OF_LANE;
+            weight += watch.weight;
+        }
+    }
+
+    /**
+     * Ends the takeovers whose former owners are no longer in the roster.
+     *
+     * @param busy the lanes whose deliveries have not ended
+     * @return the lanes that have a message to repeat
+     */
+    List<Long> update(Roster roster, Set<Long> busy) {
+        Set<String> lost = roster.lost().stream().map(Roster.Member::id).collect(Collectors.toSet());
+        // A slot can have several former owners, and each one is repaired when it leaves.
+        int ended = slotsOf(takeovers.stream().filter(takeover -> !lost.contains(takeover.formerOwner())));
+        takeovers.removeIf(takeover -> !lost.contains(takeover.formerOwner()));
+        int awaited = awaitedSlots();
+        List<Long> due = new ArrayList<>();
+        for (Iterator<Map.Entry<Long, Watch>> all = lanes.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Long, Watch> next = all.next();
+            long lane = next.getKey();
+            Watch watch = next.getValue();
+            watch.isDue |= Lane.isIn(lane, ended);
+            if (watch.isDue && watch.last != null) {
+                due.add(lane);
+            } else if (!Lane.isIn(lane, awaited) && !busy.contains(lane)) {
+                weight -= watch.weight;
+                all.remove();
+            }
+        }
+        return due;
+    }
+
+    /** Returns the message that the caller must now repeat, if there is one. */
+    Optional<StoredMessage> beginRepeat(long lane) {
+        Watch watch = lanes.get(lane);
+        if (watch == null || !watch.isDue || watch.last == null) {
+            return Optional.empty();
+        }
+        watch.isDue = false;
+        return Optional.of(watch.last);
+    }
+
+    void repeatFailed(long lane) {
+        Watch watch = lanes.get(lane);
+        if (watch != null) {
+            watch.isDue = true;
+        }
+    }
+
+    void clear() {
+        takeovers.clear();
+        lanes.clear();
+        weight = 0;
+    }
+
+    private int awaitedSlots() {
+        return slotsOf(takeovers.stream());
+    }
+
+    private static int slotsOf(Stream<Takeover> some) {
+        return some.mapToInt(Takeover::slots).reduce(0, (one, other) -> one | other);
+    }
+}

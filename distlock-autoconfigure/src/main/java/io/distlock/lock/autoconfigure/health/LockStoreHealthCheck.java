@@ -1,0 +1,81 @@
+package io.distlock.lock.autoconfigure.health;
+
+import io.distlock.concurrent.Waits;
+import io.distlock.lock.engine.LocalLock;
+import io.distlock.lock.engine.LockEngine;
+import io.distlock.spring.health.HealthCheck;
+import io.distlock.spring.health.HealthReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+
+/** Asks one store for a sign of life, and shows what this process holds there. */
+final class LockStoreHealthCheck implements HealthCheck {
+
+    private static final int ANSWER_SECONDS_MAX = 5;
+
+    private final String store;
+    private final Supplier<LockEngine> engines;
+    private final RenewalLog renewals;
+
+    /** @param engines gives the engine of the store, and starts it if need be */
+    LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals) {
+        this.store = store;
+        this.engines = engines;
+        this.renewals = renewals;
+    }
+
+    @Override
+    public String failureMessage() {
+        return "Lock store '%s' is unavailable".formatted(store);
+    }
+
+    @Override
+    public void run(HealthReport report) throws Exception {
+        LockEngine engine = engines.get();
+        List<LocalLock> locks = engine.locks();
+        report.withDetail("store", engine.store().name())
+                .withDetail(
+                        "held",
+                        locks.stream().filter(lock -> lock.holder().isPresent()).count())
+                .withDetail(
+                        "waiters", locks.stream().mapToInt(LocalLock::waiters).sum());
+        renewals.lastRenewal(store).ifPresent(at -> report.withDetail("lastRenewal", at));
+        renewals.lastFailure(store).ifPresent(failure -> report.withDetail("lastRenewalFailure", failure.at())
+                .withDetail("lastRenewalFailureLock", failure.key().id())
+                .withDetail("lastRenewalFailureMessage", failure.message()));
+        answer(engine.store().ping());
+        report.up();
+        List<String> warnings = warnings(engine);
+        if (!warnings.isEmpty()) {
+            report.withDetail("warnings", warnings);
+        }
+    }
+
+    /** What is wrong with the set-up of the servers; none if they do not tell, as locks work all the same. */
+    private static List<String> warnings(LockEngine engine) throws InterruptedException {
+        try {
+            return answer(engine.store().warnings());
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            return List.of();
+        }
+    }
+
+    private static <T> T answer(CompletionStage<T> asked) throws Exception {
+        try {
+            return Waits.get(asked, Duration.ofSeconds(ANSWER_SECONDS_MAX));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw e;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Exception cause) {
+                throw cause;
+            }
+            throw e;
+        }
+    }
+}
