@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.postgresql.core.BaseConnection;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 
 /**
@@ -65,6 +66,53 @@ class DifferentialIT {
         @TestFactory
         Stream<DynamicTest> openInView() {
             return compare(Stream.of(JpaCases.all(), JdbcCases.propagations()), JpaCases::inView);
+        }
+
+        @Test
+        @ExtendWith(OutputCaptureExtension.class)
+        void earlyCommitIsReported(CapturedOutput output) {
+            Consumer<Work> commitThroughDriver = w -> w.connection(connection -> {
+                Connection driver = driverConnection(connection);
+                try (Statement statement = driver.createStatement()) {
+                    statement.execute("INSERT INTO note (name, body) VALUES ('a', 'new')");
+                    driver.commit();
+                    statement.execute("INSERT INTO note (name, body) VALUES ('b', 'new')");
+                }
+            });
+            Consumer<Work> commitStatement = w -> {
+                w.insert("a");
+                w.jdbc().execute("COMMIT");
+            };
+
+            for (Consumer<Work> commit : List.of(commitThroughDriver, commitStatement)) {
+                Outcome committed = joined.run(w -> w.bean(Services.class).distributed(() -> commit.accept(w)));
+                Outcome rolledBack = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                    commit.accept(w);
+                    w.decline();
+                }));
+
+                assertThat(committed)
+                        .isEqualTo(new Outcome(List.of("a=new"), List.of("UnexpectedRollbackException"), List.of()));
+                assertThat(rolledBack.rows()).containsExactly("a=new");
+            }
+            joined.run(w -> w.bean(Services.class).distributed(() -> {
+                w.insert("a");
+                w.decline();
+            }));
+
+            assertThat(output.getAll().lines())
+                    .filteredOn(line -> line.contains("the application ended the database transaction earlier"))
+                    .hasSize(2);
+        }
+
+        private Connection driverConnection(Connection handle) throws SQLException {
+            for (Class<? extends Connection> type :
+                    List.of(BaseConnection.class, JdbcConnection.class, org.mariadb.jdbc.Connection.class)) {
+                if (handle.isWrapperFor(type)) {
+                    return handle.unwrap(type);
+                }
+            }
+            throw new AssertionError("Unknown driver");
         }
     }
 
@@ -113,51 +161,20 @@ class DifferentialIT {
             return compare(Stream.of(JdbcCases.schemas(), JdbcCases.localSettings(), JdbcCases.enforcedReadOnly()));
         }
 
+        /** PostgreSQL rolls a TRUNCATE back, whereas MySQL would commit the branch. */
         @Test
-        @ExtendWith(OutputCaptureExtension.class)
-        void earlyCommitIsReported(CapturedOutput output) {
-            Consumer<Work> commitThroughDriver = w -> w.connection(connection -> {
-                Connection driver = driverConnection(connection);
-                try (Statement statement = driver.createStatement()) {
-                    statement.execute("INSERT INTO note (name, body) VALUES ('a', 'new')");
-                    driver.commit();
-                    statement.execute("INSERT INTO note (name, body) VALUES ('b', 'new')");
+        void truncateInAnXaBranchRollsBackOrNamesTheRemedy() {
+            Outcome outcome = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                try {
+                    Work.routed(Stacks.SECOND, () -> w.jdbc().execute("TRUNCATE TABLE note"));
+                } catch (UncategorizedSQLException e) {
+                    assertThat(e).hasMessageContaining("Run it with REQUIRES_NEW");
                 }
-            });
-            Consumer<Work> commitStatement = w -> {
-                w.insert("a");
-                w.jdbc().execute("COMMIT");
-            };
-
-            for (Consumer<Work> commit : List.of(commitThroughDriver, commitStatement)) {
-                Outcome committed = joined.run(w -> w.bean(Services.class).distributed(() -> commit.accept(w)));
-                Outcome rolledBack = joined.run(w -> w.bean(Services.class).distributed(() -> {
-                    commit.accept(w);
-                    w.decline();
-                }));
-
-                assertThat(committed)
-                        .isEqualTo(new Outcome(List.of("a=new"), List.of("UnexpectedRollbackException"), List.of()));
-                assertThat(rolledBack.rows()).containsExactly("a=new");
-            }
-            joined.run(w -> w.bean(Services.class).distributed(() -> {
-                w.insert("a");
+                Work.routed(Stacks.SECOND, () -> w.insert("a"));
                 w.decline();
             }));
 
-            assertThat(output.getAll().lines())
-                    .filteredOn(line -> line.contains("the application ended the database transaction earlier"))
-                    .hasSize(2);
-        }
-
-        private Connection driverConnection(Connection handle) throws SQLException {
-            for (Class<? extends Connection> type :
-                    List.of(BaseConnection.class, JdbcConnection.class, org.mariadb.jdbc.Connection.class)) {
-                if (handle.isWrapperFor(type)) {
-                    return handle.unwrap(type);
-                }
-            }
-            throw new AssertionError("Unknown driver");
+            assertThat(outcome).isEqualTo(new Outcome(List.of(), List.of("Declined"), List.of()));
         }
 
         @Test
