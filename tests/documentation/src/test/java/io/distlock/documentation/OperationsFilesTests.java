@@ -71,7 +71,8 @@ class OperationsFilesTests {
 
     @Test
     void alertsAreThoseOfThePage() {
-        Map<String, String> listed = ALERT.matcher(Repository.read(Repository.ROOT.resolve("docs/operate/monitoring.md")))
+        Map<String, String> listed = ALERT.matcher(
+                        Repository.read(Repository.ROOT.resolve("docs/operate/monitoring.md")))
                 .results()
                 .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
 

@@ -127,11 +127,13 @@ final class JoinedRouter implements DataSourceProxies.Connections {
 
     /** The router's transaction manager joins, and would otherwise report this connection as one that has escaped. */
     private static Connection accepted(Connection exempt) {
-        ProxyFactory factory = new ProxyFactory(Connection.class, (MethodInterceptor)
-                invocation -> (invocation.getMethod().getName().equals("isWrapperFor")
-                                && invocation.getArguments()[0] == JoinedWork.Handle.class)
-                        ? Boolean.TRUE
-                        : invocation.proceed());
+        ProxyFactory factory = new ProxyFactory(Connection.class, (MethodInterceptor) invocation -> {
+            if (invocation.getMethod().getName().equals("isWrapperFor")
+                    && invocation.getArguments()[0] == JoinedWork.Handle.class) {
+                return true;
+            }
+            return invocation.proceed();
+        });
         factory.setTarget(exempt);
         return (Connection) factory.getProxy();
     }

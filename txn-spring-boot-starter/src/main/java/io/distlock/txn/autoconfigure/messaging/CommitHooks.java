@@ -95,7 +95,8 @@ final class CommitHooks implements BeanPostProcessor {
     }
 
     private Stream<Running> transactions() {
-        return Stream.ofNullable(running.get()).flatMap(Deque::stream).filter(one -> !one.status.isCompleted());
+        Deque<Running> begun = running.get();
+        return begun == null ? Stream.empty() : begun.stream().filter(one -> !one.status.isCompleted());
     }
 
     private final class Listener implements TransactionExecutionListener {

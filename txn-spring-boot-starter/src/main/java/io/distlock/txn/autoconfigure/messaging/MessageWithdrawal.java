@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.messaging;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -19,7 +18,7 @@ final class MessageWithdrawal implements TransactionSynchronization {
     private final List<String> ids = new ArrayList<>();
 
     /** How many messages precede each savepoint. An unknown savepoint precedes all. */
-    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(1);
+    private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(1);
 
     private MessageWithdrawal(Object owner, Consumer<String> withdraw) {
         this.owner = owner;
