@@ -518,6 +518,10 @@
             <legacyMode>true</legacyMode>
             <!-- the packages whose description says "Internal:", without their subpackages; PublishedModulesTests checks the list -->
             <excludePackageNames>
+              io.distlock.boot3,
+              io.distlock.boot3.health,
+              io.distlock.boot3.http,
+              io.distlock.boot3.redis,
               io.distlock.concurrent,
               io.distlock.jdbc,
               io.distlock.lock.interceptor,
@@ -528,6 +532,7 @@
               io.distlock.lock.interceptor.session,
               io.distlock.lock.rules,
               io.distlock.spring,
+              io.distlock.spring.health,
               io.distlock.spring.jdbc,
               io.distlock.spring.proxy,
               io.distlock.spring.settings,

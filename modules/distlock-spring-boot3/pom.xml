@@ -16,6 +16,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.boot3</automatic.module.name>
+    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencyManagement>
