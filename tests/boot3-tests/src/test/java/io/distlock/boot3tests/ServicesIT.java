@@ -239,8 +239,8 @@ class ServicesIT {
                 .value());
 
         call.run();
-        checkout.run(call);
 
+        assertThatThrownBy(() -> checkout.run(call)).hasMessageContaining("redirects to another address (303)");
         assertThat(statuses).containsExactly(200, 303);
     }
 
