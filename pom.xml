@@ -542,6 +542,7 @@
               io.distlock.txn.autoconfigure.interceptor,
               io.distlock.txn.autoconfigure.local,
               io.distlock.txn.autoconfigure.synchronization,
+              io.distlock.txn.autoconfigure.testcontext,
               io.distlock.txn.job,
               io.distlock.txn.log
             </excludePackageNames>

@@ -4,27 +4,24 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Orders the starters' auto-configurations after those of Spring Boot 3.5. They name only the classes of Spring Boot 4, and unknown names
- * are ignored. The starters detect the adapter by this class.
+ * Orders the starters' meters and observations after those of Spring Boot 3.5, whose class names differ from Spring Boot 4. Data access
+ * must not be named here: it would move ahead of other auto-configurations, and could change which transaction manager an application gets.
+ * The starters detect the adapter by this class.
  */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.actuate.autoconfigure.metrics.MetricsAutoConfiguration",
             "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
-            "org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration",
-            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
-            "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration"
+            "org.springframework.boot.actuate.autoconfigure.observation.ObservationAutoConfiguration"
         },
         beforeName = {
             "io.distlock.consensus.autoconfigure.observe.ConsensusMetricsAutoConfiguration",
-            "io.distlock.lock.autoconfigure.fencing.DistlockFencingAutoConfiguration",
             "io.distlock.lock.autoconfigure.observe.DistlockMetricsAutoConfiguration",
             "io.distlock.lock.autoconfigure.observe.DistlockObservationAutoConfiguration",
             "io.distlock.txn.autoconfigure.http.observe.HttpBranchMetricsAutoConfiguration",
             "io.distlock.txn.autoconfigure.http.observe.HttpBranchObservationAutoConfiguration",
             "io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration",
-            "io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration",
-            "io.distlock.txn.test.TestTransactionsAutoConfiguration"
+            "io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration"
         })
 public final class SpringBoot3AutoConfiguration {
 

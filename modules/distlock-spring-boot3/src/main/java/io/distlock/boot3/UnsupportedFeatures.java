@@ -15,6 +15,11 @@ final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrd
 
     private static final String JTA = "io.distlock.txn.autoconfigure.xa.DistributedTransactionXaAutoConfiguration";
     private static final String GRPC = "io.distlock.txn.autoconfigure.grpc.GrpcBranchAutoConfiguration";
+    private static final String TRANSACTIONS = "io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration";
+
+    /** Jackson 3 shares its annotations with Jackson 2, whose version Spring Boot 3.5 manages. */
+    private static final String JACKSON_2_21 = "com.fasterxml.jackson.annotation.JsonSerializeAs";
+
     private static final String LOCKS = "io.distlock.lock.autoconfigure.DistlockAutoConfiguration";
 
     @Override
@@ -34,6 +39,12 @@ final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrd
                     "Distributed transactions over gRPC are not supported on Spring Boot 3.5",
                     "Upgrade to Spring Boot 4. If no gRPC call has to join a transaction, add %s to spring.autoconfigure.exclude."
                             .formatted(GRPC));
+        }
+        if (beans.containsBeanDefinition(TRANSACTIONS)
+                && !ClassUtils.isPresent(JACKSON_2_21, beans.getBeanClassLoader())) {
+            throw new ConfigurationException(
+                    "Distributed transactions need jackson-annotations 2.21 or later",
+                    "Upgrade to Spring Boot 3.5.16, or set the build property jackson-bom.version to 2.21.4.");
         }
         if (beans.containsBeanDefinition(LOCKS) && lacksLockRegistry(beans)) {
             logger.warn(LockRegistryFailureAnalyzer.PROBLEM + " " + LockRegistryFailureAnalyzer.ACTION);

@@ -3,6 +3,7 @@ package io.distlock.boot3tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonSerializeAs;
 import io.distlock.devservers.TestTimeout;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,8 +14,10 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Features that need Spring Boot 4 stop the application. */
@@ -33,6 +36,15 @@ class StartupFailureIT {
                         .properties(SERVICE)
                         .run("--spring.application.name=shop", "--distlock.txn.xa.enabled=true"))
                 .hasMessageContaining("JTA mode (distlock.txn.xa.enabled) is not supported on Spring Boot 3.5");
+    }
+
+    @Test
+    void oldJacksonIsRejected() {
+        assertThatThrownBy(() -> new SpringApplicationBuilder(Application.class)
+                        .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader(JsonSerializeAs.class)))
+                        .properties(SERVICE)
+                        .run("--spring.application.name=shop"))
+                .hasMessageContaining("jackson-annotations 2.21");
     }
 
     @Test

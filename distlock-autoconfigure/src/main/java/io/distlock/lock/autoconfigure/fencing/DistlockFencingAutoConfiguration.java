@@ -25,7 +25,10 @@ import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 /** Auto-configuration of the check of fencing tokens just before a commit. Only where it is asked for. */
 @AutoConfiguration(
         after = DistlockTransactionAutoConfiguration.class,
-        afterName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
+        afterName = {
+            "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
+            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration" // Spring Boot 3.5
+        })
 @ConditionalOnSwitch("distlock.fencing.jdbc.enabled")
 @ConditionalOnClass({JdbcTransactionObjectSupport.class, DataSourceScriptDatabaseInitializer.class})
 @ConditionalOnBean(DistributedLockAdvisor.class)

@@ -41,7 +41,7 @@ class DistlockHealthContributorAutoConfigurationTests {
 
             context.getBean(LockManager.class).acquire(LockRequest.of("job")).close();
 
-            assertThat(health(contributor).getStatus()).isEqualTo(Status.UP);
+            assertThat(health(contributor).getStatus()).isSameAs(Status.UP);
         });
     }
 

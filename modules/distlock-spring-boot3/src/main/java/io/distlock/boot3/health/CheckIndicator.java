@@ -2,6 +2,7 @@ package io.distlock.boot3.health;
 
 import io.distlock.spring.health.HealthCheck;
 import io.distlock.spring.health.HealthReport;
+import java.util.stream.Stream;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.Status;
@@ -22,7 +23,17 @@ final class CheckIndicator extends AbstractHealthIndicator {
         try {
             check.run(report);
         } finally {
-            builder.status(new Status(report.code(), report.description())).withDetails(report.details());
+            builder.status(statusOf(report)).withDetails(report.details());
         }
+    }
+
+    /** Applications compare a status with Spring Boot's constants by identity. */
+    private static Status statusOf(HealthReport report) {
+        Status status = new Status(report.code(), report.description());
+        return Stream.of(Status.UP, Status.DOWN, Status.UNKNOWN)
+                .filter(constant ->
+                        constant.equals(status) && report.description().isEmpty())
+                .findFirst()
+                .orElse(status);
     }
 }

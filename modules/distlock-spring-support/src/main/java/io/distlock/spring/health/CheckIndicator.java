@@ -1,5 +1,6 @@
 package io.distlock.spring.health;
 
+import java.util.stream.Stream;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
@@ -20,7 +21,17 @@ public final class CheckIndicator extends AbstractHealthIndicator {
         try {
             check.run(report);
         } finally {
-            builder.status(new Status(report.code(), report.description())).withDetails(report.details());
+            builder.status(statusOf(report)).withDetails(report.details());
         }
+    }
+
+    /** Applications compare a status with Spring Boot's constants by identity. */
+    private static Status statusOf(HealthReport report) {
+        Status status = new Status(report.code(), report.description());
+        return Stream.of(Status.UP, Status.DOWN, Status.UNKNOWN)
+                .filter(constant ->
+                        constant.equals(status) && report.description().isEmpty())
+                .findFirst()
+                .orElse(status);
     }
 }

@@ -11,7 +11,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 /** Auto-configuration of the transactions of tests, for {@link AutoConfigureTestTransactions}. */
 @AutoConfiguration(
         after = DistributedTransactionAdviceAutoConfiguration.class,
-        afterName = "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration")
+        afterName = {
+            "org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration",
+            "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration" // Spring Boot 3.5
+        })
 public final class TestTransactionsAutoConfiguration {
 
     static final String MANAGER = "distributedTestTransactionManager";

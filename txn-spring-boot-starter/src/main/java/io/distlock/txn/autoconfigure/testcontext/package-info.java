@@ -1,4 +1,8 @@
-/** Defaults for the contexts of the Spring TestContext framework. A deployed application loads nothing from this package. */
+/**
+ * Defaults for the contexts of the Spring TestContext framework. A deployed application loads nothing from this package.
+ *
+ * <p>Internal: all of it may change.
+ */
 @NullMarked
 package io.distlock.txn.autoconfigure.testcontext;
 

@@ -12,7 +12,6 @@ import java.util.function.BiPredicate;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
-import org.springframework.http.client.BufferingClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -60,10 +59,10 @@ final class StreamingRequestFactory extends InterceptingClientHttpRequestFactory
 
     /** Tests the predicate with the final URI, as Spring does. */
     private ClientHttpRequest intercepted(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
-        return super.createRequest(uri, method, (target, verb) -> (buffering.test(target, verb)
-                        ? new BufferingClientHttpRequestFactory(factory)
-                        : factory)
-                .createRequest(target, verb));
+        return super.createRequest(uri, method, (target, verb) -> {
+            ClientHttpRequest request = factory.createRequest(target, verb);
+            return buffering.test(target, verb) ? BufferedRequest.of(request) : request;
+        });
     }
 
     /** Removes a context that the application copied from an incoming request, as the interceptor does. */
