@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import com.rabbitmq.client.AMQP;
+import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
@@ -14,7 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.amqp.AmqpException;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageBuilder;
 import org.springframework.amqp.core.MessagePostProcessor;
@@ -31,6 +36,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 /** RabbitMQ, with the converter, post processors and connections of the application's templates. Thread-safe. */
 final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable {
 
+    private static final Log logger = LogFactory.getLog(RabbitBroker.class);
     private static final String BODY = "body";
 
     /** Stored only if false. Released versions ignore it. */
@@ -44,6 +50,7 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
 
     private final Templates<RabbitTemplate> templates;
     private final Map<ConnectionFactory, RabbitSender> senders = new ConcurrentHashMap<>();
+    private final Set<String> warnedExchanges = ConcurrentHashMap.newKeySet();
 
     RabbitBroker(ConfigurableListableBeanFactory beans) {
         this.templates = new Templates<>(RabbitTemplate.class, beans);
@@ -90,15 +97,24 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     public void send(StoredMessage message) throws Exception {
         Base64.Decoder base64 = Base64.getDecoder();
         AMQP.BasicProperties properties = decode(base64.decode(field(message, PROPERTIES)));
-        boolean mandatory = Boolean.parseBoolean(message.fields().getOrDefault(MANDATORY, "true"))
-                && !DelayedExchange.mayDelay(message.destination(), properties);
-        senders.computeIfAbsent(templates.get(message.template()).getConnectionFactory(), RabbitSender::new)
-                .publish(
-                        message.destination(),
-                        field(message, StoredMessage.ROUTING_KEY),
-                        mandatory,
-                        properties,
-                        base64.decode(field(message, BODY)));
+        boolean mandatory = Boolean.parseBoolean(message.fields().getOrDefault(MANDATORY, "true"));
+        String exchange = message.destination();
+        String routingKey = field(message, StoredMessage.ROUTING_KEY);
+        RabbitSender sender =
+                senders.computeIfAbsent(templates.get(message.template()).getConnectionFactory(), RabbitSender::new);
+        if (sender.publish(exchange, routingKey, mandatory, properties, base64.decode(field(message, BODY)))) {
+            return;
+        }
+        if (!DelayedExchange.mayDelay(exchange, properties)) {
+            throw new AmqpException("The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
+                    .formatted(Printable.of(exchange), Printable.of(routingKey)));
+        }
+        if (warnedExchanges.add(message.template() + "/" + exchange)) {
+            logger.warn(("Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages"
+                            + " count as delivered, because a delayed exchange returns all of them. If it is one, send them with"
+                            + " withMandatory(false). Otherwise they are lost: bind a queue, or remove the header")
+                    .formatted(Printable.of(exchange), Printable.of(routingKey)));
+        }
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.messaging;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ReturnListener;
-import io.distlock.txn.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Deque;
@@ -36,7 +35,8 @@ final class RabbitSender implements AutoCloseable {
         this.factory = Objects.requireNonNullElse(factory.getPublisherConnectionFactory(), factory);
     }
 
-    void publish(String exchange, String routingKey, boolean mandatory, AMQP.BasicProperties properties, byte[] body)
+    /** Returns false if the broker has returned the message as unroutable. */
+    boolean publish(String exchange, String routingKey, boolean mandatory, AMQP.BasicProperties properties, byte[] body)
             throws IOException, InterruptedException, TimeoutException {
         Channel channel = channel();
         AtomicBoolean returned = new AtomicBoolean();
@@ -57,10 +57,7 @@ final class RabbitSender implements AutoCloseable {
                 abort(channel);
             }
         }
-        if (returned.get()) {
-            throw new AmqpException("The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
-                    .formatted(Printable.of(exchange), Printable.of(routingKey)));
-        }
+        return !returned.get();
     }
 
     @Override
