@@ -45,8 +45,10 @@ final class LocalBranchMessages implements LocalMessages {
         StoredMessage message = serializer.apply(numbers.nextId());
         String line = MessageLine.of(message).text();
         Part last = parts.isEmpty() ? null : parts.get(parts.size() - 1);
+        // Rows that are opened after the merge would stay separate.
+        int lengthMax = isMerged ? MessageLines.LENGTH_MAX : APPENDABLE_LENGTH;
         if (last != null
-                && last.length() + line.length() <= APPENDABLE_LENGTH
+                && last.length() + line.length() <= lengthMax
                 && table.append(connection, tableName, last.branch(), line)) {
             parts.set(parts.size() - 1, new Part(last.branch(), last.lane(), last.length() + line.length()));
         } else {
@@ -59,7 +61,7 @@ final class LocalBranchMessages implements LocalMessages {
     @Override
     public void withdraw(String id) {}
 
-    /** Merges only once, which keeps the writes proportional if many messages follow. */
+    /** Merges only once. Later messages are appended to the last row. */
     @Override
     public void write(Connection connection) throws SQLException {
         if (!isMerged && parts.size() > 1) {

@@ -42,6 +42,7 @@ final class CommitHooks implements BeanPostProcessor {
         private final @Nullable ConnectionHolder holder;
 
         private final Map<Object, Runnable> actions = new LinkedHashMap<>();
+        private boolean needsFlush;
         private boolean isCommitting;
 
         Running(DefaultTransactionStatus status) {
@@ -52,9 +53,10 @@ final class CommitHooks implements BeanPostProcessor {
                             : null;
         }
 
-        boolean add(Object key, Runnable action) {
+        boolean add(Object key, Runnable action, boolean afterFlush) {
             if (!isCommitting) {
                 actions.putIfAbsent(key, action);
+                needsFlush = needsFlush || afterFlush;
             }
             return !isCommitting;
         }
@@ -75,16 +77,41 @@ final class CommitHooks implements BeanPostProcessor {
         return of(holder).isPresent();
     }
 
-    /** Registers an action for the transaction of a connection; false if it is too late for that, or the commit is not observed. */
-    boolean beforeCommit(ConnectionHolder holder, Runnable action) {
-        return of(holder).map(transaction -> transaction.add(action, action)).orElse(false);
+    /** Returns the connection of the innermost transaction among these; empty if none is observed. */
+    Optional<ConnectionHolder> innermost(List<ConnectionHolder> holders) {
+        return transactions()
+                .flatMap(transaction -> holders.stream().filter(holder -> holder.equals(transaction.holder)))
+                .findFirst();
     }
 
-    /** As {@link #beforeCommit}, for the innermost transaction and at most once per key. */
+    /** Whether an inner transaction of another manager has suspended the synchronizations of a connection's transaction. */
+    boolean isSuspended(ConnectionHolder holder) {
+        return transactions()
+                .takeWhile(transaction -> !holder.equals(transaction.holder))
+                .anyMatch(transaction -> transaction.status.isNewSynchronization());
+    }
+
+    /** Returns what is registered for the transaction of a connection. */
+    Stream<Runnable> actionsOf(ConnectionHolder holder) {
+        return of(holder).stream().flatMap(transaction -> transaction.actions.values().stream());
+    }
+
+    /**
+     * Registers an action for the transaction of a connection; false if it is too late for that, or the commit is not observed.
+     *
+     * @param afterFlush whether JPA flushes first, which changes the exception that a failed flush causes
+     */
+    boolean beforeCommit(ConnectionHolder holder, Runnable action, boolean afterFlush) {
+        return of(holder)
+                .map(transaction -> transaction.add(action, action, afterFlush))
+                .orElse(false);
+    }
+
+    /** As {@link #beforeCommit}, for the innermost transaction, after the flush and at most once per key. */
     boolean beforeInnermostCommit(Object key, Runnable action) {
         return transactions()
                 .findFirst()
-                .map(transaction -> transaction.add(key, action))
+                .map(transaction -> transaction.add(key, action, true))
                 .orElse(false);
     }
 
@@ -120,7 +147,7 @@ final class CommitHooks implements BeanPostProcessor {
                     .findFirst()
                     .ifPresent(transaction -> {
                         // The flush waits for row locks, and its callbacks can send more messages.
-                        if (!transaction.actions.isEmpty() && HAS_JPA && Jpa.flushesAtCommit()) {
+                        if (transaction.needsFlush && HAS_JPA && Jpa.flushesAtCommit()) {
                             transaction.status.flush();
                         }
                         transaction.isCommitting = true;

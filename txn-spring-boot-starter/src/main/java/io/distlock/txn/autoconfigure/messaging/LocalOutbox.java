@@ -6,7 +6,10 @@ import io.distlock.txn.messaging.StoredMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -72,7 +75,8 @@ final class LocalOutbox {
             throw new IllegalStateException("A read-only transaction cannot store a message");
         }
         outbox.prepare();
-        List<DatabaseLocation> elsewhere = new ArrayList<>();
+        Map<ConnectionHolder, UnaryOperator<String>> reachable = new LinkedHashMap<>();
+        List<ConnectionHolder> others = new ArrayList<>();
         for (Object resource :
                 TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof ConnectionHolder holder
@@ -80,23 +84,55 @@ final class LocalOutbox {
                     && !holder.getConnection().getAutoCommit()) {
                 Optional<UnaryOperator<String>> names = database.namesOn(holder.getConnection());
                 if (names.isPresent()) {
-                    return begin(holder, outbox.localMessages(names.get()));
+                    reachable.put(holder, names.get());
+                } else {
+                    others.add(holder);
                 }
-                elsewhere.add(MessageDatabase.locationOf(holder.getConnection()));
             }
         }
-        if (elsewhere.isEmpty()) {
+        if (!reachable.isEmpty()) {
+            ConnectionHolder holder = choose(List.copyOf(reachable.keySet()));
+            UnaryOperator<String> names = Objects.requireNonNull(reachable.get(holder));
+            return suspendedCompletion(holder).orElseGet(() -> begin(holder, outbox.localMessages(names)));
+        }
+        if (others.isEmpty()) {
             throw new IllegalStateException(
                     "The current transaction has already committed, or is not a JDBC transaction, so it cannot store a message."
                             + " Send before the commit, in a transaction of DataSource '%s'"
                                     .formatted(database.name()));
         }
-        throw storedElsewhere(elsewhere);
+        throw storedElsewhere(others);
+    }
+
+    /** Transactions of several managers can be open. One in the schema of the messages is preferred, and then the innermost. */
+    private ConnectionHolder choose(List<ConnectionHolder> reachable) throws SQLException {
+        if (reachable.size() == 1) {
+            return reachable.get(0);
+        }
+        List<ConnectionHolder> inSchema = new ArrayList<>();
+        for (ConnectionHolder holder : reachable) {
+            if (database.isSelectedBy(holder.getConnection())) {
+                inSchema.add(holder);
+            }
+        }
+        List<ConnectionHolder> candidates = inSchema.isEmpty() ? reachable : inSchema;
+        return hooks.innermost(candidates).orElseGet(() -> candidates.get(0));
+    }
+
+    /** Finds the earlier messages of a transaction whose synchronizations another manager has suspended. */
+    private Optional<Completion> suspendedCompletion(ConnectionHolder holder) {
+        return hooks.actionsOf(holder)
+                .filter(Completion.class::isInstance)
+                .map(Completion.class::cast)
+                .filter(completion -> completion.awaitsWrite)
+                .findFirst();
     }
 
     private Completion begin(ConnectionHolder holder, LocalMessages messages) {
-        Completion completion = new Completion(messages, holder);
-        completion.awaitsWrite = hooks.beforeCommit(holder, completion::write);
+        Completion completion = new Completion(messages, holder, MessageWithdrawal.begin(messages, messages::withdraw));
+        // A suspended transaction cannot report its savepoints, so only a message that is written at once follows them.
+        completion.awaitsWrite =
+                !hooks.isSuspended(holder) && hooks.beforeCommit(holder, completion, outbox.isOrdered());
         if (outbox.isOrdered() && !hooks.observes(holder) && !hasWarned.getAndSet(true)) {
             logger.warn(
                     "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it"
@@ -106,7 +142,11 @@ final class LocalOutbox {
         return completion;
     }
 
-    private IllegalStateException storedElsewhere(List<DatabaseLocation> locations) throws SQLException {
+    private IllegalStateException storedElsewhere(List<ConnectionHolder> holders) throws SQLException {
+        List<DatabaseLocation> locations = new ArrayList<>();
+        for (ConnectionHolder holder : holders) {
+            locations.add(MessageDatabase.locationOf(holder.getConnection()));
+        }
         return new IllegalStateException(
                 ("The local transaction works in %s, but messages are stored in %s, so they cannot commit together. Set"
                                 + " distlock.txn.messages.data-source to this database, or use distlock.txn.xa.enabled=true for several")
@@ -116,32 +156,36 @@ final class LocalOutbox {
     }
 
     /** Completes the rows before the commit, and starts the delivery after it. Confined to the thread of its transaction. */
-    private static final class Completion implements TransactionSynchronization {
+    private static final class Completion implements TransactionSynchronization, Runnable {
 
         private final LocalMessages messages;
         private final ConnectionHolder holder;
+        private final MessageWithdrawal withdrawal;
         private boolean hasUncommitted;
 
         /** Otherwise each message is written at once, because a JPA callback can send one during the commit. */
         private boolean awaitsWrite;
 
-        Completion(LocalMessages messages, ConnectionHolder holder) {
+        Completion(LocalMessages messages, ConnectionHolder holder, MessageWithdrawal withdrawal) {
             this.messages = messages;
             this.holder = holder;
+            this.withdrawal = withdrawal;
         }
 
         String add(Function<String, StoredMessage> serializer) throws SQLException {
             String id = messages.add(holder.getConnection(), serializer);
             if (awaitsWrite) {
-                MessageWithdrawal.register(messages, messages::withdraw, id);
+                withdrawal.add(id);
             } else {
-                write();
+                run();
             }
             hasUncommitted = true;
             return id;
         }
 
-        void write() {
+        /** Writes the messages. */
+        @Override
+        public void run() {
             awaitsWrite = false;
             try {
                 messages.write(holder.getConnection());
@@ -162,6 +206,7 @@ final class LocalOutbox {
 
         @Override
         public void afterCompletion(int status) {
+            awaitsWrite = false;
             if (status != STATUS_COMMITTED) {
                 return;
             }

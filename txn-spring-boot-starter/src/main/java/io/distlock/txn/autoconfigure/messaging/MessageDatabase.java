@@ -115,6 +115,12 @@ final class MessageDatabase implements AutoCloseable {
         return Optional.of(table -> prefix + table);
     }
 
+    /** Whether a connection finds the relay's tables without a qualifier. Runs a query. */
+    boolean isSelectedBy(Connection connection) throws SQLException {
+        DatabaseLocation known = location;
+        return locationOf(connection).equals(known != null ? known : location());
+    }
+
     /** Reads the location again, because a failover can change it. */
     DatabaseLocation location() throws SQLException {
         try (Connection connection = own().getConnection()) {

@@ -33,9 +33,18 @@ final class MessageWithdrawal implements TransactionSynchronization {
                 return;
             }
         }
+        begin(owner, withdraw).add(id);
+    }
+
+    /** Registers an instance in the current synchronization scope. It also accepts messages while that scope is suspended. */
+    static MessageWithdrawal begin(Object owner, Consumer<String> withdraw) {
         MessageWithdrawal withdrawal = new MessageWithdrawal(owner, withdraw);
-        withdrawal.ids.add(id);
         TransactionSynchronizationManager.registerSynchronization(withdrawal);
+        return withdrawal;
+    }
+
+    void add(String id) {
+        ids.add(id);
     }
 
     @Override

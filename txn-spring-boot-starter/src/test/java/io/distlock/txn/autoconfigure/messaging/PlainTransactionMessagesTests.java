@@ -1,0 +1,186 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.Application;
+import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.RecordingBroker;
+import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.TransactionalMessages;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Messages in plain transactions of the application's own managers. All messages have one key; no broker is contacted. */
+class PlainTransactionMessagesTests {
+
+    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final RecordingBroker broker = new RecordingBroker();
+
+    /** Repeats with new data sources, because their identity hashes decide the order of the thread's resources. */
+    @Test
+    void messageFollowsTheTransactionInItsOwnSchemaOrElseTheInnermost() {
+        runner(true).run(context -> {
+            context.getBean(JdbcTemplate.class).execute("CREATE SCHEMA reporting; CREATE SCHEMA tenant");
+            List<String> expected = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                TransactionTemplate orders = transactions(context, url);
+                TransactionTemplate reporting = transactions(context, url + ";SCHEMA=reporting");
+                TransactionTemplate tenant = transactions(context, url + ";SCHEMA=tenant");
+                List<String> kept = List.of("inner-" + i, "outer-" + i, "tenant-" + i);
+
+                commit(reporting, () -> rollBack(orders, () -> send(context, "rolled-back")));
+                rollBack(reporting, () -> commit(orders, () -> send(context, kept.get(0))));
+                commit(orders, () -> rollBack(reporting, () -> send(context, kept.get(1))));
+                rollBack(reporting, () -> commit(tenant, () -> send(context, kept.get(2))));
+                expected.addAll(kept);
+            }
+
+            assertDelivered(context, expected);
+        });
+    }
+
+    /** Only the messages of one row keep their order after a failure. */
+    @Test
+    void messagesThatCannotBeMergedBeforeTheCommitShareOneRow() {
+        runner(false).run(context -> {
+            TransactionTemplate unobserved =
+                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
+
+            commit(unobserved, () -> {
+                IntStream.range(0, 50).forEach(i -> send(context, "x".repeat(200) + i));
+
+                assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT 1 FROM distlock_txn_branch"))
+                        .hasSize(1);
+            });
+        });
+    }
+
+    @Test
+    void messageWithoutOrderLeavesTheJpaFlushToTheCommit() {
+        runner(false).run(context -> {
+            context.getBean(JdbcTemplate.class).execute("CREATE TABLE Refused (id INT PRIMARY KEY)");
+            LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+            jpa.setDataSource(context.getBean(DataSource.class));
+            jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            jpa.setManagedTypes(PersistenceManagedTypes.of(Refused.class.getName()));
+            jpa.afterPropertiesSet();
+            try (EntityManagerFactory factory = jpa.getObject()) {
+                TransactionTemplate template = observed(context, new JpaTransactionManager(factory));
+
+                assertThatExceptionOfType(TransactionSystemException.class)
+                        .isThrownBy(() -> commit(template, () -> {
+                            SharedEntityManagerCreator.createSharedEntityManager(factory)
+                                    .persist(new Refused());
+                            send(context, "a");
+                        }))
+                        .withRootCauseInstanceOf(UnsupportedOperationException.class);
+            }
+        });
+    }
+
+    @Test
+    void messageInATransactionOfAnotherDatabaseKeepsItsPlaceAndFollowsSavepoints() {
+        runner(true).run(context -> {
+            PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
+            TransactionTemplate outer = new TransactionTemplate(manager);
+            TransactionTemplate nested = new TransactionTemplate(manager);
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            TransactionTemplate other = transactions(context, "jdbc:h2:mem:" + UUID.randomUUID());
+
+            commit(outer, () -> {
+                rollBack(nested, () -> commit(other, () -> send(context, "first")));
+                commit(other, () -> send(context, "a"));
+                send(context, "b");
+                rollBack(nested, () -> commit(other, () -> send(context, "nested")));
+                commit(other, () -> send(context, "c"));
+                send(context, "d");
+            });
+
+            assertDelivered(context, List.of("a", "b", "c", "d"));
+        });
+    }
+
+    private void assertDelivered(ApplicationContext context, List<String> topics) {
+        JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+        await().atMost(TestTimeout.LIMIT)
+                .until(() ->
+                        jdbc.queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
+        assertThat(broker.delivered.stream().distinct()).containsExactlyElementsOf(topics);
+    }
+
+    private static TransactionTemplate transactions(ApplicationContext context, String address) {
+        return observed(context, new JdbcTransactionManager(new DriverManagerDataSource(address, "sa", "")));
+    }
+
+    private static TransactionTemplate observed(ApplicationContext context, PlatformTransactionManager manager) {
+        context.getBean(CommitHooks.class).postProcessBeforeInitialization(manager, "manager");
+        return new TransactionTemplate(manager);
+    }
+
+    private static void commit(TransactionTemplate template, Runnable work) {
+        template.executeWithoutResult(status -> work.run());
+    }
+
+    private static void rollBack(TransactionTemplate template, Runnable work) {
+        template.executeWithoutResult(status -> {
+            work.run();
+            status.setRollbackOnly();
+        });
+    }
+
+    private static void send(ApplicationContext context, String topic) {
+        context.getBean(TransactionalMessages.class).send(KafkaMessage.of(topic, "value"));
+    }
+
+    private ApplicationContextRunner runner(boolean ordered) {
+        return new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withBean(RecordingBroker.class, () -> broker)
+                .withPropertyValues(
+                        "spring.application.name=order",
+                        "spring.datasource.url=" + url,
+                        "spring.datasource.username=sa",
+                        "distlock.initialize-schema=always",
+                        "distlock.txn.xa.enabled=false",
+                        "distlock.txn.http.enabled=false",
+                        "distlock.txn.messages.enabled=true",
+                        "distlock.txn.messages.ordered=" + ordered,
+                        "distlock.txn.messages.retry-interval=1h");
+    }
+
+    @Entity(name = "Refused")
+    static class Refused {
+
+        @Id
+        int id;
+
+        @PostPersist
+        void refuse() {
+            throw new UnsupportedOperationException("refused");
+        }
+    }
+}
