@@ -30,6 +30,7 @@ final class BranchSource implements MessageSource {
     private static final int FOUND_PER_DESTINATION_MAX = 5000;
     private static final int PAGE_SIZE = 500;
     private static final int POSTPONEMENTS_PER_STEP = 50;
+    private static final int RESUMPTIONS_MAX = 5;
     private static final Duration PAUSE_AFTER_IDLE_PAGE = Duration.ofMillis(20);
 
     private final OutboxTable table;
@@ -47,6 +48,9 @@ final class BranchSource implements MessageSource {
     private final List<Row> delivered = new ArrayList<>();
     private final Queue<Failure> failed = new ArrayDeque<>();
 
+    /** Resumes deliveries that were aborted without a fault of their own. */
+    private final Queue<Runnable> aborted = new ArrayDeque<>();
+
     private boolean mayLoad;
     private long flushNanos;
     private long renewalNanos;
@@ -63,6 +67,7 @@ final class BranchSource implements MessageSource {
         private final long weight;
         private final boolean isCommittedHere;
         private long renewedNanos;
+        private int resumptions;
 
         Row(BranchId branch, String lane, int length, boolean isCommittedHere, long nowNanos) {
             this.branch = branch;
@@ -93,6 +98,9 @@ final class BranchSource implements MessageSource {
 
     @Override
     public long step() throws Exception {
+        while (!aborted.isEmpty()) {
+            aborted.remove().run();
+        }
         while (waiting.size() < WAITING_MAX && !hints.isEmpty()) {
             Row row = hints.remove();
             mayLoad |= !loaded.containsKey(row.branch) && waiting.putIfAbsent(row.branch, row) == null;
@@ -238,17 +246,25 @@ final class BranchSource implements MessageSource {
             delivered(row);
             return;
         }
+        dispatch(row, head, messages);
+    }
+
+    private void dispatch(Row row, MessageLines.Head head, List<StoredMessage> messages) {
         relay.dispatcher().add(new Delivery(messages, head.attempts() > 0, () -> true, result -> {
             if (result.delivered() == messages.size()) {
                 delivered(row);
                 return;
             }
+            List<StoredMessage> rest = messages.subList(result.delivered(), messages.size());
+            if (result.error() == null && row.resumptions < RESUMPTIONS_MAX) {
+                row.resumptions++;
+                aborted.add(() -> dispatch(row, head, rest));
+                return;
+            }
             // Only the remaining messages are stored, so that a retry does not repeat the delivered ones.
             int attempts = head.attempts() + (result.error() == null ? 0 : 1);
-            String remaining = MessageLines.write(
-                    messages.subList(result.delivered(), messages.size()),
-                    attempts,
-                    Objects.requireNonNullElse(result.error(), head.lastError()));
+            String remaining =
+                    MessageLines.write(rest, attempts, Objects.requireNonNullElse(result.error(), head.lastError()));
             Duration delay = MessageSource.backoff(relay.retryInterval(), Math.max(attempts, 1));
             failed.add(new Failure(row, remaining, delay.minus(relay.retryInterval())));
         }));

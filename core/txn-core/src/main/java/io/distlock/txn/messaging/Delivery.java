@@ -23,8 +23,8 @@ record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier i
      */
     record Result(int delivered, @Nullable String error) {}
 
-    static String describe(StoredMessage message, Throwable failure) {
-        return "Message %s for '%s': %s"
-                .formatted(message.id(), Printable.of(message.address()), Printable.of(failure));
+    static String describe(StoredMessage message, String instance, Throwable failure) {
+        return "Message %s for '%s' on %s: %s"
+                .formatted(message.id(), Printable.of(message.address()), instance, Printable.of(failure));
     }
 }

@@ -2,28 +2,43 @@ package io.distlock.txn.messaging;
 
 import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.MessageSender.Publication;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the messages of deliveries with as many in flight as their order allows. A message waits for the previous one of its delivery, and
- * for the previous one of its key, unless it can {@linkplain Publication#follow follow} that one. Confined to the relay's thread.
+ * for the previous one of its key, unless it can {@linkplain Publication#follow follow} that one. A message that waits for
+ * another key reserves its place in its own key only briefly, so that a failing destination does not delay other deliveries. Confined to
+ * the relay's thread.
  */
 final class Dispatcher {
 
     /** Keeps an unresponsive destination from occupying all threads of a sender that blocks. */
     private static final int THREADS_PER_DESTINATION = 32;
 
+    private static final Duration RESERVATION = Duration.ofSeconds(1);
+    private static final Duration RESERVATION_CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final Comparator<Entry> ORDER =
+            Comparator.comparingLong((Entry entry) -> entry.progress().number).thenComparingInt(Entry::index);
+
+    private final String instance;
+    private final LongSupplier nanoTime;
     private final MessageSender sender;
     private final Executor threads;
     private final Runnable wake;
@@ -32,39 +47,81 @@ final class Dispatcher {
     private final Map<String, BlockingSends> blocking = new HashMap<>();
     private final Queue<Key> changed = new ArrayDeque<>();
 
+    /** The keys that wait for a reservation. */
+    private final Set<Key> reserved = new LinkedHashSet<>();
+
     /** Filled by the threads of the senders. Each message in flight adds at most two. */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
-    /** @param wake makes the relay's thread call {@link #run} */
-    Dispatcher(MessageSender sender, Executor threads, Runnable wake, RelayWarnings warnings) {
+    private long deliveries;
+    private long checkedNanos;
+
+    /**
+     * Creates a dispatcher without deliveries.
+     *
+     * @param instance names this process in errors
+     * @param wake makes the relay's thread call {@link #run}
+     */
+    Dispatcher(
+            String instance,
+            MessageSender sender,
+            Executor threads,
+            Runnable wake,
+            RelayWarnings warnings,
+            LongSupplier nanoTime) {
+        this.instance = instance;
         this.sender = sender;
         this.threads = threads;
         this.wake = wake;
         this.warnings = warnings;
+        this.nanoTime = nanoTime;
+        this.checkedNanos = nanoTime.getAsLong();
     }
 
     /** Queues a delivery of at least one message behind the earlier ones of its keys, and starts what can start. */
     void add(Delivery delivery) {
-        Progress progress = new Progress(delivery);
+        long reservedUntil = nanoTime.getAsLong() + (delivery.isRetry() ? 0 : RESERVATION.toNanos());
+        Progress progress = new Progress(delivery, ++deliveries, reservedUntil);
         for (int i = 0; i < progress.keys.length; i++) {
-            Key key = keys.computeIfAbsent(delivery.messages().get(i).sequence(), Key::new);
-            progress.keys[i] = key;
-            key.waiting.add(new Entry(progress, i));
+            enqueue(progress, i);
         }
         changed.add(progress.keys[0]);
         advanceChanged();
     }
 
-    /** Processes the results that have arrived. */
+    /** Processes the results that have arrived, and the reservations that have expired. */
     void run() {
         for (Runnable event = events.poll(); event != null; event = events.poll()) {
             event.run();
+        }
+        long now = nanoTime.getAsLong();
+        if (now - checkedNanos >= RESERVATION_CHECK_INTERVAL.toNanos()) {
+            checkedNanos = now;
+            changed.addAll(reserved);
+            reserved.clear();
         }
         advanceChanged();
     }
 
     boolean isIdle() {
         return keys.isEmpty();
+    }
+
+    private void enqueue(Progress progress, int index) {
+        Key key = keys.computeIfAbsent(progress.delivery.messages().get(index).sequence(), Key::new);
+        progress.keys[index] = key;
+        progress.isQueued[index] = true;
+        key.waiting.add(new Entry(progress, index));
+    }
+
+    /** Considers the next message of a delivery. If it has given up its reservation, it goes before later deliveries again. */
+    private void offerNext(Progress progress) {
+        if (!progress.isStopped && progress.started < progress.keys.length) {
+            if (!progress.isQueued[progress.started]) {
+                enqueue(progress, progress.started);
+            }
+            changed.add(progress.keys[progress.started]);
+        }
     }
 
     private void advanceChanged() {
@@ -78,7 +135,7 @@ final class Dispatcher {
         }
     }
 
-    /** Starts or drops the first message of a key; false if it has to wait. */
+    /** Starts, drops or sets aside the first message of a key; false if it has to wait. */
     private boolean advance(Key key, Entry entry) {
         Progress progress = entry.progress();
         if (progress.isStopped) {
@@ -86,7 +143,12 @@ final class Dispatcher {
         }
         if (entry.index() != progress.started
                 || (progress.inFlight > 0 && !progress.keys[entry.index() - 1].equals(key))) {
-            return false;
+            if (nanoTime.getAsLong() - progress.reservedUntilNanos < 0) {
+                reserved.add(key);
+                return false;
+            }
+            progress.isQueued[entry.index()] = false;
+            return true;
         }
         if (!progress.delivery.isPermitted().getAsBoolean()) {
             stop(progress);
@@ -98,19 +160,31 @@ final class Dispatcher {
             return false;
         }
         key.last = progress.delivery.isRetry() && entry.index() == 0 ? null : publication;
+        key.lastDelivery = progress.number;
         key.inFlight++;
         progress.inFlight++;
         progress.started++;
+        if (progress.started < progress.keys.length && progress.keys[progress.started].name.equals(key.name)) {
+            offerNext(progress);
+        }
         var unused = publication.result().whenComplete((nothing, failure) -> post(() -> ended(entry, failure)));
         return true;
     }
 
     private Optional<Publication> publish(Key key, Entry entry) {
         try {
-            if (key.inFlight > 0) {
-                return key.last == null ? Optional.empty() : key.last.follow(entry.message());
+            if (key.inFlight == 0) {
+                return sender.start(entry.message()).or(() -> Optional.of(sendOnThread(entry)));
             }
-            return sender.start(entry.message()).or(() -> Optional.of(sendOnThread(entry)));
+            Publication last = key.last;
+            if (last == null) {
+                return Optional.empty();
+            }
+            if (key.lastDelivery == entry.progress().number) {
+                return last.follow(entry.message());
+            }
+            // Another delivery overtakes a failed one in any case, but a message must not overtake its own predecessor.
+            return entry.progress().inFlight == 0 ? last.queueBehind(entry.message()) : Optional.empty();
         } catch (RuntimeException | LinkageError e) {
             return Optional.of(() -> CompletableFuture.failedFuture(e));
         }
@@ -128,8 +202,8 @@ final class Dispatcher {
                     failure instanceof CompletionException && failure.getCause() != null
                             ? failure.getCause()
                             : failure);
-        } else if (progress.started < progress.keys.length) {
-            changed.add(progress.keys[progress.started]);
+        } else {
+            offerNext(progress);
         }
         endIfDone(progress);
     }
@@ -144,7 +218,7 @@ final class Dispatcher {
         progress.error = null;
         if (!(failure instanceof CancellationException)) {
             StoredMessage message = entry.message();
-            progress.error = Delivery.describe(message, failure);
+            progress.error = Delivery.describe(message, instance, failure);
             warnings.warn(
                     "Message %s for '%s' has committed but is not delivered; it is retried, and listed by the endpoint 'transactions'"
                             .formatted(message.id(), Printable.of(message.address())),
@@ -201,24 +275,34 @@ final class Dispatcher {
     private static final class Progress {
 
         private final Delivery delivery;
+        private final long number;
+        private final long reservedUntilNanos;
         private final Key[] keys;
+
+        /** False for a message that has given up its reservation. */
+        private final boolean[] isQueued;
+
         private int started;
         private int inFlight;
         private int firstFailed = Integer.MAX_VALUE;
         private @Nullable String error;
         private boolean isStopped;
 
-        Progress(Delivery delivery) {
+        Progress(Delivery delivery, long number, long reservedUntilNanos) {
             this.delivery = delivery;
+            this.number = number;
+            this.reservedUntilNanos = reservedUntilNanos;
             this.keys = new Key[delivery.messages().size()];
+            this.isQueued = new boolean[delivery.messages().size()];
         }
     }
 
     private static final class Key {
 
         private final String name;
-        private final Queue<Entry> waiting = new ArrayDeque<>(1);
+        private final Queue<Entry> waiting = new PriorityQueue<>(1, ORDER);
         private int inFlight;
+        private long lastDelivery;
 
         /** The latest publication, if others may follow it. */
         private @Nullable Publication last;

@@ -35,6 +35,7 @@ public final class MessageRelay {
     /** How many calls of {@link #monitor} share one search for the tables of the ordered format. */
     private static final int MONITORS_PER_SEARCH = 15;
 
+    private final String instance;
     private final MessageTables tables;
     private final MessageSender sender;
     private final Duration retryInterval;
@@ -52,13 +53,20 @@ public final class MessageRelay {
     /** Confined to the monitoring thread. */
     private long monitors;
 
-    /** @param random makes ids unique among all instances */
+    /**
+     * Creates a relay that has not started.
+     *
+     * @param instance names this process in the errors of messages
+     * @param random makes ids unique among all instances
+     */
     public MessageRelay(
+            String instance,
             MessageTables tables,
             MessageSender sender,
             Duration retryInterval,
             LongSupplier nanoTime,
             RandomGenerator random) {
+        this.instance = instance;
         this.tables = tables;
         this.sender = sender;
         this.retryInterval = retryInterval;
@@ -120,7 +128,7 @@ public final class MessageRelay {
     /** Aborts the messages in flight if other instances may take them over. */
     public void guardLease() {
         Run run = current;
-        if (run != null && run.lanes.isLost()) {
+        if (run != null && run.parts.lanes().isLost()) {
             sender.abort();
         }
     }
@@ -129,14 +137,14 @@ public final class MessageRelay {
     void committed(Collection<Long> lanes) {
         Run run = current;
         if (run != null && deliversOrdered) {
-            run.lanes.committed(lanes);
+            run.parts.lanes().committed(lanes);
         }
     }
 
     /** Announces a row of the released format that this instance has just committed. Does not block. */
     void committed(BranchId branch, String lane, int length) {
         Run run = current;
-        if (run != null && run.released instanceof BranchSource source) {
+        if (run != null && run.parts.released() instanceof BranchSource source) {
             source.committed(branch, lane, length);
         }
     }
@@ -155,23 +163,31 @@ public final class MessageRelay {
         }
     }
 
+    private Parts newParts(Executor threads, RelayWarnings warnings) {
+        Dispatcher dispatcher = new Dispatcher(instance, sender, threads, this::wake, warnings, nanoTime);
+        RelayContext context = new RelayContext(dispatcher, sender, retryInterval, this::wake, warnings, nanoTime);
+        MessageSource released = tables.isOrdered()
+                ? new BranchMover(tables.branches(), tables.messages(), context)
+                : new BranchSource(tables.branches(), context, retryInterval.dividedBy(POLLS_PER_INTERVAL));
+        return new Parts(dispatcher, new LaneSource(tables.messages(), context, random), released);
+    }
+
+    /** What a run keeps in memory. It is replaced as a whole, because an error can leave it inconsistent. */
+    private record Parts(Dispatcher dispatcher, LaneSource lanes, MessageSource released) {}
+
     /** The relay from one start to its stop. Confined to one thread, except for {@link #stop}. */
     public final class Run implements Runnable {
 
         private final RelayWarnings warnings = new RelayWarnings(nanoTime);
-        private final Dispatcher dispatcher;
-        private final LaneSource lanes;
-        private final MessageSource released;
+        private final RelayWarnings restartWarnings = new RelayWarnings(nanoTime);
+        private final Executor threads;
+        private volatile Parts parts;
         private volatile @Nullable Long stoppedNanos;
+        private @Nullable Throwable failure;
 
         private Run(Executor threads) {
-            this.dispatcher = new Dispatcher(sender, threads, MessageRelay.this::wake, warnings);
-            RelayContext context =
-                    new RelayContext(dispatcher, sender, retryInterval, MessageRelay.this::wake, warnings, nanoTime);
-            this.lanes = new LaneSource(tables.messages(), context, random);
-            this.released = tables.isOrdered()
-                    ? new BranchMover(tables.branches(), tables.messages(), context)
-                    : new BranchSource(tables.branches(), context, retryInterval.dividedBy(POLLS_PER_INTERVAL));
+            this.threads = threads;
+            this.parts = newParts(threads, warnings);
         }
 
         /** Delivers messages until {@link #stop}, or until the thread is interrupted. */
@@ -184,7 +200,7 @@ public final class MessageRelay {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
-                close();
+                close(parts);
             }
         }
 
@@ -196,12 +212,35 @@ public final class MessageRelay {
 
         /** Does the work that is due, and returns the nanoseconds until there is more. */
         long step() {
-            dispatcher.run();
+            try {
+                restartAfterFailure();
+                return work();
+            } catch (RuntimeException | Error e) {
+                failure = e; // handled in the next step, because there may be no memory now
+                return PAUSE_AFTER_FAILURE.toNanos();
+            }
+        }
+
+        private void restartAfterFailure() {
+            Throwable cause = failure;
+            if (cause != null) {
+                Parts broken = parts;
+                parts = newParts(threads, warnings);
+                failure = null;
+                restartWarnings.warn(
+                        "Message delivery has failed and starts again; some messages may be late or delivered twice",
+                        cause);
+                close(broken);
+            }
+        }
+
+        private long work() {
+            parts.dispatcher().run();
             long wait = Long.MAX_VALUE;
-            for (MessageSource source : sources()) {
+            for (MessageSource source : sources(parts)) {
                 try {
                     wait = Math.min(wait, source.step());
-                } catch (Exception | LinkageError | OutOfMemoryError e) {
+                } catch (Exception | LinkageError e) {
                     warnings.warn("Messages cannot be read from or updated in the database; this is retried", e);
                     wait = Math.min(wait, PAUSE_AFTER_FAILURE.toNanos());
                 }
@@ -213,14 +252,14 @@ public final class MessageRelay {
             Long stopped = stoppedNanos;
             return stopped != null
                     && (nanoTime.getAsLong() - stopped >= DRAIN_TIMEOUT.toNanos()
-                            || sources().stream().allMatch(MessageSource::isIdle));
+                            || sources(parts).stream().allMatch(MessageSource::isIdle));
         }
 
-        private void close() {
-            if (!dispatcher.isIdle()) {
+        private void close(Parts closing) {
+            if (!closing.dispatcher().isIdle()) {
                 sender.abort();
             }
-            for (MessageSource source : sources()) {
+            for (MessageSource source : sources(closing)) {
                 try {
                     source.close();
                 } catch (Exception e) {
@@ -229,8 +268,8 @@ public final class MessageRelay {
             }
         }
 
-        private List<MessageSource> sources() {
-            return deliversOrdered ? List.of(released, lanes) : List.of(released);
+        private List<MessageSource> sources(Parts of) {
+            return deliversOrdered ? List.of(of.released(), of.lanes()) : List.of(of.released());
         }
     }
 }

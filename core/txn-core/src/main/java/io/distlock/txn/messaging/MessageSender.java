@@ -35,5 +35,10 @@ public interface MessageSender {
         default Optional<Publication> follow(StoredMessage next) {
             return Optional.empty();
         }
+
+        /** Like {@link #follow}, but the broker may accept the next message if this one fails. */
+        default Optional<Publication> queueBehind(StoredMessage next) {
+            return follow(next);
+        }
     }
 }

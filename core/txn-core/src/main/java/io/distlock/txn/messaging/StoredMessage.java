@@ -44,9 +44,9 @@ public record StoredMessage(String id, String broker, String template, String de
         return Optional.ofNullable(fields.getOrDefault(KEY, fields.get(ROUTING_KEY)));
     }
 
-    /** Identifies the topic or exchange. The default exchange stands for its queues. */
+    /** Identifies the topic or exchange of a template, since templates can have different brokers. The default exchange stands for its queues. */
     String target() {
-        return broker + "/" + (destination.isEmpty() ? address() : destination);
+        return broker + "/" + template + "/" + (destination.isEmpty() ? address() : destination);
     }
 
     /** Identifies the messages that an instance sends in order. Those without a key count as one key per partition. */

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -79,6 +80,11 @@ class MessageRelayIT {
 
     private final Map<String, CompletableFuture<Void>> unanswered = new HashMap<>();
     private boolean answers = true;
+
+    /** The values of messages whose first attempt throws an error. */
+    private final Set<String> fatal = new HashSet<>();
+
+    private String silentTemplate = "";
 
     @BeforeAll
     static void start() throws Exception {
@@ -238,13 +244,90 @@ class MessageRelayIT {
         assertThat(published).containsExactly("a1");
         assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
             assertThat(pending.attempts()).isEqualTo(2);
-            assertThat(pending.lastError().orElseThrow()).contains("for 'orders'", "rejected");
+            assertThat(pending.lastError().orElseThrow()).contains("for 'orders' on shop@host-1:7", "rejected");
         });
 
         rejected.clear();
         ageRows();
         other.workAfterPoll();
         assertThat(published).containsExactly("a1", "b1", "c1");
+    }
+
+    @Test
+    void callThatWaitsForOneKeyHoldsBackItsOtherKeysOnlyBriefly() throws Exception {
+        Instance one = new Instance(false);
+        answers = false;
+        one.commit("a1", "b1", "b2", "c1");
+        one.commit("b3");
+        var unused = one.run.step();
+        assertThat(published).containsExactly("a1");
+
+        one.work();
+        assertThat(published).containsExactly("a1", "b3");
+
+        answers = true;
+        unanswered.values().forEach(result -> result.complete(null));
+        one.work();
+        assertThat(published).containsExactly("a1", "b3", "b1", "b2", "c1");
+        assertThat(count("distlock_txn_branch")).isZero();
+    }
+
+    @Test
+    void abortedMessageIsSentAgainAtOnce() throws Exception {
+        Instance one = new Instance(false);
+        answers = false;
+        one.commit("a1", "a2");
+        one.work();
+
+        answers = true;
+        unanswered.forEach((value, result) -> {
+            if (value.equals("a1")) {
+                result.complete(null);
+            } else {
+                result.completeExceptionally(new CancellationException());
+            }
+        });
+        one.work();
+
+        assertThat(published).containsExactly("a1", "a2", "a2");
+        assertThat(count("distlock_txn_branch")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void templatesWithTheSameDestinationAndKeyDoNotDelayEachOther(boolean ordered) throws Exception {
+        Instance one = new Instance(ordered);
+        silentTemplate = "mirror";
+        transactions
+                .inTransaction(connection -> {
+                    LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
+                    local.add(connection, id -> new StoredMessage(id, "test", "mirror", "orders", Map.of("key", "a")));
+                    local.write(connection);
+                    return local;
+                })
+                .committed();
+        one.commit("a1");
+
+        one.work();
+
+        assertThat(published).containsExactly("a1");
+    }
+
+    @Test
+    void deliveryContinuesAfterAnError() throws Exception {
+        Instance one = new Instance(false);
+        fatal.add("b1");
+        one.commit("a1", "b1");
+        one.work();
+
+        one.commit("b2");
+        one.work();
+        assertThat(published).containsExactly("a1", "b2");
+
+        ageRows();
+        one.workAfterPoll();
+        assertThat(published).contains("b1");
+        assertThat(count("distlock_txn_branch")).isZero();
     }
 
     @Test
@@ -259,7 +342,7 @@ class MessageRelayIT {
         assertThat(published).containsExactlyInAnyOrder("b1", "c1", "d1", "e1");
         assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
             assertThat(pending.attempts()).isOne();
-            assertThat(pending.lastError().orElseThrow()).contains("for 'orders'", "rejected");
+            assertThat(pending.lastError().orElseThrow()).contains("for 'orders' on shop@host-1:7", "rejected");
         });
 
         published.clear();
@@ -572,7 +655,14 @@ class MessageRelayIT {
 
         @Override
         public Optional<Publication> start(StoredMessage message) {
+            if (message.template().equals(silentTemplate)) {
+                CompletableFuture<Void> never = new CompletableFuture<>();
+                return Optional.of(() -> never);
+            }
             String value = message.fields().get("value");
+            if (fatal.remove(value)) {
+                throw new InternalError("No thread can be started");
+            }
             if (rejected.contains(value)) {
                 return Optional.of(() -> CompletableFuture.failedFuture(new IllegalStateException("rejected")));
             }
@@ -615,7 +705,7 @@ class MessageRelayIT {
                     new OutboxTable("messages", transactions, TestTimeout.LIMIT),
                     new MessageTable("messages", transactions, TestTimeout.LIMIT),
                     ordered);
-            relay = new MessageRelay(tables, new Broker(), retryInterval, () -> nanos, random);
+            relay = new MessageRelay("shop@host-1:7", tables, new Broker(), retryInterval, () -> nanos, random);
             run = relay.start(Runnable::run);
             participant = new MessageParticipant(tables, relay);
             engine = new TransactionEngine(EngineSetup.of(

@@ -240,7 +240,7 @@ final class RelayScenario {
             this.roster =
                     bug == Bug.NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED ? new SharedRoster() : sharedRoster;
             RelayWarnings warnings = new RelayWarnings(this::nanos);
-            this.dispatcher = new Dispatcher(this, Runnable::run, () -> {}, warnings);
+            this.dispatcher = new Dispatcher("test", this, Runnable::run, () -> {}, warnings, this::nanos);
             this.source = new LaneSource(
                     this,
                     new RelayContext(dispatcher, this, Duration.ofSeconds(1), () -> {}, warnings, this::nanos),

@@ -13,10 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ import org.springframework.kafka.core.ProducerFactory;
  * A producer of bytes that follows the settings of one of the application's factories, including later changes. It never blocks.
  *
  * <p>Records of one key are sent without waiting for each other. The producer has one request in flight per broker, and is closed if a
- * record fails while another follows it, so a later record cannot be accepted in its place. Thread-safe.
+ * record fails while another {@linkplain Publication#follow follows} it, so that one cannot be accepted in its place. Thread-safe.
  */
 final class KafkaSender implements AutoCloseable {
 
@@ -40,13 +43,19 @@ final class KafkaSender implements AutoCloseable {
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(1);
 
     private final ProducerFactory<?, ?> original;
+    private final Function<Map<String, Object>, Producer<byte[], byte[]>> producers;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Session session;
     private @Nullable RuntimeException openFailure; // guarded by the lock
     private long openFailureNanos; // guarded by the lock
 
     KafkaSender(ProducerFactory<?, ?> original) {
+        this(original, config -> new KafkaProducer<>(config));
+    }
+
+    KafkaSender(ProducerFactory<?, ?> original, Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
         this.original = original;
+        this.producers = producers;
     }
 
     Publication start(StoredMessage message) {
@@ -84,7 +93,7 @@ final class KafkaSender implements AutoCloseable {
             throw openFailure;
         }
         try {
-            return new Session(config);
+            return new Session(config, producers);
         } catch (RuntimeException e) {
             openFailure = e;
             openFailureNanos = System.nanoTime();
@@ -114,11 +123,11 @@ final class KafkaSender implements AutoCloseable {
         private final long waitMillis;
         private final AtomicBoolean isClosed = new AtomicBoolean();
 
-        Session(Map<String, Object> source) {
+        Session(Map<String, Object> source, Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
             this.source = new HashMap<>(source);
             Object maxBlock = source.getOrDefault(ProducerConfig.MAX_BLOCK_MS_CONFIG, WAIT_MAX_MILLIS);
             this.waitMillis = Math.min(Long.parseLong(maxBlock.toString().trim()), WAIT_MAX_MILLIS);
-            this.producer = new KafkaProducer<>(forDelivery(source));
+            this.producer = producers.apply(forDelivery(source));
         }
 
         void close() {
@@ -160,6 +169,15 @@ final class KafkaSender implements AutoCloseable {
 
         @Override
         public Optional<Publication> follow(StoredMessage next) {
+            return startNext(next, true);
+        }
+
+        @Override
+        public Optional<Publication> queueBehind(StoredMessage next) {
+            return startNext(next, false);
+        }
+
+        private Optional<Publication> startNext(StoredMessage next, boolean dependsOnThis) {
             if (!next.template().equals(message.template())
                     || !Objects.equals(
                             next.fields().get(StoredMessage.PARTITION),
@@ -170,7 +188,7 @@ final class KafkaSender implements AutoCloseable {
                 if (!isQueued || hasFailed) {
                     return Optional.empty();
                 }
-                isFollowed = true;
+                isFollowed |= dependsOnThis;
             }
             return Optional.of(new Attempt(session, next).start());
         }
@@ -201,12 +219,21 @@ final class KafkaSender implements AutoCloseable {
             }
         }
 
+        /**
+         * A producer that must not block reports a missing permission or an invalid topic as the cause of a timeout. That cause counts
+         * only after a pause, because at first it is the broker's answer to an earlier attempt.
+         */
         private void refused(Exception failure, long waitedMillis) {
+            Throwable cause = failure.getCause();
             if (!(failure instanceof TimeoutException)) {
                 failed(failure);
+            } else if (cause instanceof ApiException error
+                    && !(cause instanceof RetriableException)
+                    && waitedMillis >= Math.min(PAUSE_MAX_MILLIS, session.waitMillis)) {
+                failed(error);
             } else if (waitedMillis >= session.waitMillis) {
-                failed(new TimeoutException(
-                        String.valueOf(failure.getMessage()).replaceFirst("\\b0 ms", waitedMillis + " ms")));
+                String text = String.valueOf(failure.getMessage()).replaceFirst("\\b0 ms", waitedMillis + " ms");
+                failed(cause == null ? new TimeoutException(text) : new TimeoutException(text, cause));
             } else {
                 long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
                 CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)

@@ -46,8 +46,8 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
             MessageRelay.Run run, Thread relay, ThreadPoolExecutor senders, ScheduledThreadPoolExecutor monitors) {}
 
     /** @param schema prepares the tables; runs once, before their first use */
-    Outbox(MessageTables tables, MessageSender sender, Duration retryInterval, Runnable schema) {
-        this.relay = new MessageRelay(tables, sender, retryInterval, System::nanoTime, random);
+    Outbox(String instance, MessageTables tables, MessageSender sender, Duration retryInterval, Runnable schema) {
+        this.relay = new MessageRelay(instance, tables, sender, retryInterval, System::nanoTime, random);
         this.participant = new MessageParticipant(tables, relay);
         this.isOrdered = tables.isOrdered();
         this.prepared = SingletonSupplier.of(() -> {

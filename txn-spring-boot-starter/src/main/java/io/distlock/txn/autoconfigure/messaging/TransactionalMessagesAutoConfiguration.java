@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.spring.ProcessName;
 import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
@@ -57,7 +58,12 @@ public final class TransactionalMessagesAutoConfiguration {
             Environment environment) {
         MessageTables stored = database.tables(
                 Outbox.participantName(environment.getProperty("spring.application.name", "")), properties.ordered());
-        return new Outbox(stored, brokers, properties.retryInterval(), () -> database.prepare(tables, stored));
+        return new Outbox(
+                ProcessName.of(environment),
+                stored,
+                brokers,
+                properties.retryInterval(),
+                () -> database.prepare(tables, stored));
     }
 
     @Bean

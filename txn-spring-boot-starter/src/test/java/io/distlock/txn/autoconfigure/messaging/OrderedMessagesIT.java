@@ -212,6 +212,7 @@ class OrderedMessagesIT {
     private static List<String> form(StoredRecords records) {
         return records.form(
                 "(?<=')Message [^ ]+ for .*(?='\\)$)", // the error
+                "\"key\":\"one\",\"value\":\"[a-z ]+\"|\"value\":\"[a-z ]+\",\"key\":\"one\"", // in any order
                 "[0-9]+(?=\\)$)", // the time that is left
                 "(?<='messages:orders', )[0-9]+(?=, 'live)"); // the revision
     }
@@ -388,9 +389,8 @@ class OrderedMessagesIT {
 
         @Override
         public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
-            // The template carries the value, because several fields have no fixed order in a fixture.
             return new StoredMessage(
-                    id, name(), String.valueOf(message.value()), message.topic(), Map.of("key", "one"));
+                    id, name(), "none", message.topic(), Map.of("key", "one", "value", String.valueOf(message.value())));
         }
 
         @Override
@@ -400,7 +400,7 @@ class OrderedMessagesIT {
 
         @Override
         public Optional<Publication> start(StoredMessage message) {
-            delivered.add(message.template());
+            delivered.add(message.fields().getOrDefault("value", ""));
             CompletableFuture<Void> result = answer;
             return Optional.of(() -> result);
         }

@@ -1,0 +1,100 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.concurrent.Waits;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.messaging.MessageSender.Publication;
+import io.distlock.txn.messaging.StoredMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
+
+/** How the sender handles the failures of its producer. No broker is contacted. */
+class KafkaSenderTests {
+
+    private static final StoredMessage MESSAGE = new StoredMessage("1", "kafka", "template", "orders", Map.of());
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rejectedRecordClosesTheProducerOnlyIfTheNextOneDependsOnIt(boolean depends) {
+        List<Callback> callbacks = new CopyOnWriteArrayList<>();
+        StubProducer producer = new StubProducer(callbacks::add);
+        Publication first = start(producer);
+        Optional<Publication> next = depends ? first.follow(MESSAGE) : first.queueBehind(MESSAGE);
+        assertThat(next).isPresent();
+
+        Waits.join(CompletableFuture.runAsync(
+                () -> callbacks.get(0).onCompletion(null, new RecordTooLargeException("too large")),
+                task -> new Thread(task).start()));
+
+        assertThat(first.result()).isCompletedExceptionally();
+        assertThat(producer.isClosed).isEqualTo(depends);
+    }
+
+    @Test
+    void missingPermissionIsNotReportedAsATimeout() {
+        assertThat(refusedBecauseOf(new TopicAuthorizationException("denied")).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(TopicAuthorizationException.class);
+    }
+
+    @Test
+    void timeoutKeepsItsCause() {
+        assertThat(refusedBecauseOf(new UnknownTopicOrPartitionException("unknown"))
+                        .result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(TimeoutException.class)
+                .withRootCauseInstanceOf(UnknownTopicOrPartitionException.class);
+    }
+
+    private static Publication refusedBecauseOf(Exception cause) {
+        return start(new StubProducer(callback ->
+                callback.onCompletion(null, new TimeoutException("Topic not present in metadata after 0 ms", cause))));
+    }
+
+    private static Publication start(StubProducer producer) {
+        Map<String, Object> config = Map.of("max.block.ms", 20);
+        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), settings -> producer).start(MESSAGE);
+    }
+
+    private static final class StubProducer extends MockProducer<byte[], byte[]> {
+
+        private final Consumer<Callback> onSend;
+        private volatile boolean isClosed;
+
+        StubProducer(Consumer<Callback> onSend) {
+            this.onSend = onSend;
+        }
+
+        @Override
+        public synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+            onSend.accept(callback);
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public void close(Duration timeout) {
+            isClosed = true;
+        }
+    }
+}
