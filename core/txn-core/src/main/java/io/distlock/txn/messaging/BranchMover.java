@@ -12,6 +12,7 @@ import java.util.Map;
 
 /**
  * Moves messages of the released format to the front of their lanes. Their keys are unknown until then, so all later messages wait for this.
+ * It also releases the held messages of a branch that an instance without the ordered format has committed.
  * Confined to the relay's thread.
  */
 final class BranchMover implements MessageSource {
@@ -63,8 +64,9 @@ final class BranchMover implements MessageSource {
         long length = 0;
         for (OutboxTable.Entry entry : page) {
             try {
-                boolean hasFailed = MessageLines.head(entry.content()).attempts() > 0;
-                if (length < PAGE_LENGTH_MAX && (hasFailed || entry.age().compareTo(patience) >= 0)) {
+                boolean isAbandoned =
+                        isOrdered(entry) || MessageLines.head(entry.content()).attempts() > 0;
+                if (length < PAGE_LENGTH_MAX && (isAbandoned || entry.age().compareTo(patience) >= 0)) {
                     due.add(entry.branch());
                     length += entry.length();
                 }
@@ -79,16 +81,24 @@ final class BranchMover implements MessageSource {
         Map<OutboxTable.Entry, List<StoredMessage>> readable = new LinkedHashMap<>();
         for (OutboxTable.Entry entry : branches.find(due).values()) {
             try {
-                readable.put(entry, MessageLines.messages(entry.content()));
+                readable.put(entry, isOrdered(entry) ? List.of() : MessageLines.messages(entry.content()));
             } catch (IllegalStateException e) {
                 warn(entry, e);
             }
         }
-        branches.handOver(
-                readable.keySet(),
-                (connection, entry) -> messages.insertBackdated(
-                        connection, entry.branch(), entry.createdAt(), readable.getOrDefault(entry, List.of())));
+        branches.handOver(readable.keySet(), (connection, entry) -> {
+            if (isOrdered(entry)) {
+                var unused = messages.release(connection, entry.branch());
+            } else {
+                messages.insertBackdated(
+                        connection, entry.branch(), entry.createdAt(), readable.getOrDefault(entry, List.of()));
+            }
+        });
         return !readable.isEmpty();
+    }
+
+    private static boolean isOrdered(OutboxTable.Entry entry) {
+        return entry.content().equals(MessageLines.ORDERED);
     }
 
     private void warn(OutboxTable.Entry entry, IllegalStateException failure) {

@@ -32,7 +32,7 @@ public final class MessageRelay {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How many calls of {@link #monitor} share one search for the tables of the ordered format. */
+    /** How many calls of {@link #monitor} share one search for the tables of the ordered format, and for rows left in them. */
     private static final int MONITORS_PER_SEARCH = 15;
 
     private final String instance;
@@ -100,7 +100,8 @@ public final class MessageRelay {
     /** Measures the backlog, and warns if it is about as old as the retry interval. Blocks; call it from one thread at a time. */
     public void monitor() {
         try {
-            if (!tables.hasOrderedFormat() && monitors++ % MONITORS_PER_SEARCH == 0) {
+            boolean searches = monitors++ % MONITORS_PER_SEARCH == 0;
+            if (searches && !tables.hasOrderedFormat()) {
                 searchOrderedFormat();
             }
             OutboxTable.Backlog found = tables.branches().backlog();
@@ -119,6 +120,9 @@ public final class MessageRelay {
                         ("Committed messages are not being delivered in time: %d are pending, the oldest for %d ms. Check the broker,"
                                         + " and the endpoint 'transactions' for errors and undecided transactions")
                                 .formatted(found.size(), found.age().toMillis()));
+            }
+            if (searches && tables.hasOrderedFormat()) {
+                tables.messages().eraseRolledBack();
             }
         } catch (Exception e) {
             backlogWarnings.warn("Undelivered messages cannot be read from the database; this is retried", e);

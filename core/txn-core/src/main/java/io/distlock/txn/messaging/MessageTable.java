@@ -54,6 +54,11 @@ public final class MessageTable implements MessageStore {
               (SELECT min(b.created_at) FROM distlock_txn_branch b WHERE b.state = 'SENDING' AND b.%s) THEN 1 ELSE 0 END,
               attempts, content_length, CASE WHEN content_length <= %s THEN content END
             FROM %s WHERE lane IN (%s) ORDER BY lane, backdated, id LIMIT %s""";
+    private static final String ROLLED_BACK =
+            """
+            SELECT DISTINCT m.transaction_id, m.branch FROM distlock_txn_message m
+            JOIN distlock_txn_branch b ON b.transaction_id = m.transaction_id AND b.branch = m.branch
+            WHERE m.held AND m.%s AND b.%s AND b.state = 'CANCELLED' LIMIT 500""";
     private static final String PENDING =
             """
             SELECT transaction_id, branch, min(created_at), %s, max(attempts), max(last_error)
@@ -150,6 +155,19 @@ public final class MessageTable implements MessageStore {
                 .map(Map.Entry::getKey)
                 .toList();
         delete(connection, ids, "");
+    }
+
+    /** Deletes the held messages of branches that an instance without the ordered format has rolled back. */
+    void eraseRolledBack() throws Exception {
+        List<BranchId> branches = query(
+                dialect -> ROLLED_BACK.formatted(isOwn, isOwn),
+                (row, dialect) -> new BranchId(TransactionId.parse(row.getString(1)), row.getString(2), participant));
+        for (BranchId branch : branches) {
+            statements.inTransaction(connection -> {
+                erase(connection, branch);
+                return branch;
+            });
+        }
     }
 
     /** Deletes the committed messages of a branch; false if there are none. */

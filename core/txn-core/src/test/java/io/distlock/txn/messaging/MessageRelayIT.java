@@ -478,6 +478,35 @@ class MessageRelayIT {
         assertThat(count("distlock_txn_branch WHERE state = 'SENDING'")).isZero();
     }
 
+    /** Such an instance changes only the row of the branch. */
+    @Test
+    void branchThatAnInstanceWithoutTheOrderedFormatHasCommittedIsDelivered() throws Exception {
+        Instance one = new Instance(true);
+        assertThat(one.participant.prepare(branchOf(one.begin("a1")))).isEqualTo(Vote.PREPARED);
+        one.commit("a2");
+        execute("UPDATE distlock_txn_branch SET state = 'SENDING'");
+
+        one.work();
+
+        assertThat(published).containsExactly("a1", "a2");
+        assertThat(count("distlock_txn_branch WHERE state = 'CONFIRMED'")).isOne();
+    }
+
+    @Test
+    void branchThatAnInstanceWithoutTheOrderedFormatHasRolledBackFreesItsKey() throws Exception {
+        Instance one = new Instance(true);
+        assertThat(one.participant.prepare(branchOf(one.begin("a1")))).isEqualTo(Vote.PREPARED);
+        one.commit("a2");
+        execute("UPDATE distlock_txn_branch SET state = 'CANCELLED', arguments = ''");
+        assertThat(one.participant.prepare(branchOf(one.begin("b1")))).isEqualTo(Vote.PREPARED);
+
+        one.relay.monitor();
+        one.work();
+
+        assertThat(published).containsExactly("a2");
+        assertThat(count("distlock_txn_message")).isOne();
+    }
+
     @Test
     void orderedRowsAreDeliveredWhenOrderIsSwitchedOff() throws Exception {
         Instance ordered = new Instance(true);
