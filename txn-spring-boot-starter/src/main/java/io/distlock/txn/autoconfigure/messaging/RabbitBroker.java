@@ -110,10 +110,11 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                     .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
         if (warnedExchanges.add(message.template() + "/" + exchange)) {
-            logger.warn(("Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages"
-                            + " count as delivered, because a delayed exchange returns all of them. If it is one, send them with"
-                            + " withMandatory(false). Otherwise they are lost: bind a queue, or remove the header")
-                    .formatted(Printable.of(exchange), Printable.of(routingKey)));
+            logger.warn(
+                    ("Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages"
+                                    + " count as delivered, because a delayed exchange returns all of them. If it is one, send them with"
+                                    + " withMandatory(false). Otherwise they are lost: bind a queue, or remove the header")
+                            .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
     }
 

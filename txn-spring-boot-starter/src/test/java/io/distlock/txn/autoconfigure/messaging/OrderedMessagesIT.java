@@ -390,7 +390,11 @@ class OrderedMessagesIT {
         @Override
         public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
             return new StoredMessage(
-                    id, name(), "none", message.topic(), Map.of("key", "one", "value", String.valueOf(message.value())));
+                    id,
+                    name(),
+                    "none",
+                    message.topic(),
+                    Map.of("key", "one", "value", String.valueOf(message.value())));
         }
 
         @Override

@@ -126,9 +126,8 @@ class PlainTransactionMessagesTests {
 
     private void assertDelivered(ApplicationContext context, List<String> topics) {
         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-        await().atMost(TestTimeout.LIMIT)
-                .until(() ->
-                        jdbc.queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
+        await().atMost(TestTimeout.LIMIT).until(() -> jdbc.queryForList("SELECT 1 FROM distlock_txn_message")
+                .isEmpty());
         assertThat(broker.delivered.stream().distinct()).containsExactlyElementsOf(topics);
     }
 
