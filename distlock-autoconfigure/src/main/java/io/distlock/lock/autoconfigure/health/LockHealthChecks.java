@@ -14,9 +14,8 @@ import java.util.TreeMap;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * A component for each store that annotations name or code has asked for, whatever these are at the moment, and one for the electors of
- * leaders. A store of an annotation is asked for a sign of life before its first lock, which starts its engine. The default store of an
- * application that has asked for no lock is left alone, and so {@code UNKNOWN}.
+ * Provides a check for each store that annotations name or code has requested, and one for leader elections. A store that an annotation
+ * names is probed even before its first lock, which starts its engine. An unused default store is not probed and reports {@code UNKNOWN}.
  */
 public final class LockHealthChecks implements HealthChecks {
 
