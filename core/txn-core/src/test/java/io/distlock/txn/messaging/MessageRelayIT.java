@@ -5,114 +5,31 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
-import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.jdbc.SqlScript;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
-import io.distlock.txn.TransactionOptions;
-import io.distlock.txn.engine.EngineOptions;
-import io.distlock.txn.engine.EngineRuntime;
-import io.distlock.txn.engine.EngineSetup;
-import io.distlock.txn.engine.ParticipantCalls;
-import io.distlock.txn.engine.TransactionEngine;
-import io.distlock.txn.log.memory.MemoryDecisionLog;
-import io.distlock.txn.log.memory.MemoryDecisions;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.Decision;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.Vote;
 import io.distlock.txn.tcc.BranchTable;
-import io.distlock.txn.tcc.JdbcLocalTransactions;
-import io.distlock.txn.tcc.OutboxTable;
-import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both stored formats and their delivery on a real database. The tests run the relay's steps on a virtual clock, and age the rows. */
+/** Both stored formats and their delivery. */
 @Tag("database")
-class MessageRelayIT {
-
-    private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
-
-    private static DatabaseServer server;
-    private static HikariDataSource pool;
-
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final ExecutorService threads = Executors.newFixedThreadPool(2);
-    private final JdbcLocalTransactions transactions = new JdbcLocalTransactions(pool);
-    private final RandomGenerator random = new SecureRandom();
-    private final List<String> published = new ArrayList<>();
-
-    /** Both contain values of messages. */
-    private final Set<String> rejected = new HashSet<>();
-
-    private final Map<String, CompletableFuture<Void>> unanswered = new HashMap<>();
-    private boolean answers = true;
-
-    /** The values of messages whose first attempt throws an error. */
-    private final Set<String> fatal = new HashSet<>();
-
-    private String silentTemplate = "";
-
-    @BeforeAll
-    static void start() throws Exception {
-        server = DatabaseServer.start();
-        pool = new HikariDataSource();
-        pool.setDataSource(server.dataSource());
-        pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-        try (Connection connection = pool.getConnection()) {
-            for (String script : List.of("branch", "message")) {
-                SqlScript.of(SqlScript.read(
-                                OutboxTable.class, "/io/distlock/txn/%s-%s.sql".formatted(script, server.platform())))
-                        .run(connection);
-            }
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        pool.close();
-        server.close();
-    }
-
-    @AfterEach
-    void clear() {
-        timer.shutdownNow();
-        threads.shutdownNow();
-        Stream.of("branch", "message", "relay").forEach(table -> execute("DELETE FROM distlock_txn_" + table));
-    }
+class MessageRelayIT extends RelayFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -630,153 +547,5 @@ class MessageRelayIT {
         one.work();
 
         assertThat(published).isEqualTo(values);
-    }
-
-    private static BranchId branchOf(Transaction transaction) {
-        return new BranchId(transaction.id(), "1", "messages");
-    }
-
-    private static List<String> values(String prefix, int count) {
-        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
-    }
-
-    /** The first letter of the value is the key. */
-    private static StoredMessage message(String id, String value) {
-        return new StoredMessage(id, "test", "t", "orders", Map.of("key", value.substring(0, 1), "value", value));
-    }
-
-    private static void ageRows() {
-        execute("UPDATE distlock_txn_branch SET updated_at = '2001-01-01'");
-        execute("UPDATE distlock_txn_message SET retry_at = '2001-01-01'");
-    }
-
-    private static void execute(String sql) {
-        try (Connection connection = pool.getConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static long count(String rows) {
-        try (Connection connection = pool.getConnection()) {
-            return number(connection, "SELECT count(*) FROM " + rows);
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static long number(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() ? row.getLong(1) : 0;
-        }
-    }
-
-    /** Lets a message follow another one unless that was rejected, as Kafka does. */
-    private final class Broker implements MessageSender {
-
-        @Override
-        public void send(StoredMessage message) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<Publication> start(StoredMessage message) {
-            if (message.template().equals(silentTemplate)) {
-                CompletableFuture<Void> never = new CompletableFuture<>();
-                return Optional.of(() -> never);
-            }
-            String value = message.fields().get("value");
-            if (fatal.remove(value)) {
-                throw new InternalError("No thread can be started");
-            }
-            if (rejected.contains(value)) {
-                return Optional.of(() -> CompletableFuture.failedFuture(new IllegalStateException("rejected")));
-            }
-            published.add(value);
-            CompletableFuture<Void> result = new CompletableFuture<>();
-            if (answers) {
-                result.complete(null);
-            } else {
-                unanswered.put(value, result);
-            }
-            return Optional.of(new Publication() {
-                @Override
-                public CompletionStage<Void> result() {
-                    return result;
-                }
-
-                @Override
-                public Optional<Publication> follow(StoredMessage next) {
-                    return start(next);
-                }
-            });
-        }
-    }
-
-    private final class Instance {
-
-        private final MessageTables tables;
-        private final MessageRelay relay;
-        private final MessageRelay.Run run;
-        private final MessageParticipant participant;
-        private final TransactionEngine engine;
-        private long nanos;
-
-        Instance(boolean ordered) {
-            this(ordered, RETRY_INTERVAL);
-        }
-
-        Instance(boolean ordered, Duration retryInterval) {
-            tables = new MessageTables(
-                    new OutboxTable("messages", transactions, TestTimeout.LIMIT),
-                    new MessageTable("messages", transactions, TestTimeout.LIMIT),
-                    ordered);
-            relay = new MessageRelay("shop@host-1:7", tables, new Broker(), retryInterval, () -> nanos, random);
-            run = relay.start(Runnable::run);
-            participant = new MessageParticipant(tables, relay);
-            engine = new TransactionEngine(EngineSetup.of(
-                    new MemoryDecisionLog(new MemoryDecisions(new SplittableRandom()), "test", InstantSource.system()),
-                    new ParticipantCalls(List.of(participant), threads, timer, TestTimeout.LIMIT),
-                    new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SecureRandom()),
-                    EngineOptions.of("test").withCompletionPatience(TestTimeout.LIMIT)));
-        }
-
-        Transaction begin(String... values) {
-            Transaction transaction =
-                    engine.begin(TransactionOptions.of("order").withTimeout(TestTimeout.NEVER));
-            for (String value : values) {
-                participant.branchOf(transaction).add(id -> message(id, value));
-            }
-            return transaction;
-        }
-
-        void commit(String... values) throws Exception {
-            transactions.inTransaction(connection -> write(connection, values)).committed();
-        }
-
-        LocalMessages write(Connection connection, String... values) throws SQLException {
-            LocalMessages local = participant.local(UnaryOperator.identity(), random);
-            for (String value : values) {
-                local.add(connection, id -> message(id, value));
-            }
-            local.write(connection);
-            return local;
-        }
-
-        /** Runs the relay for three virtual seconds. */
-        void work() {
-            for (int step = 0; step < 120; step++) {
-                var unused = run.step();
-                nanos += Duration.ofMillis(25).toNanos();
-            }
-        }
-
-        void workAfterPoll() {
-            nanos += RETRY_INTERVAL.dividedBy(4).toNanos();
-            work();
-        }
     }
 }
