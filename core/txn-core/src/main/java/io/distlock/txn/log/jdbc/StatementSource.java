@@ -1,5 +1,7 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.DatabaseLocation;
+import java.util.concurrent.atomic.AtomicReference;
 import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlFailure;
 import java.sql.Connection;
@@ -20,7 +22,8 @@ final class StatementSource {
 
     private final JdbcDecisionLogOptions options;
     private final AtomicBoolean isChecked = new AtomicBoolean();
-    private volatile @Nullable Statements statements;
+    private final AtomicReference<@Nullable Statements> statements = new AtomicReference<>();
+    private volatile @Nullable LogDialect dialect;
     private volatile @Nullable LogDatabase database;
 
     StatementSource(JdbcDecisionLogOptions options) {
@@ -30,27 +33,46 @@ final class StatementSource {
     /** With a dialect that is known. */
     StatementSource(JdbcDecisionLogOptions options, LogDialect dialect) {
         this.options = options;
-        this.statements = Statements.of(dialect, options);
+        this.dialect = dialect;
     }
 
     Statements statements(Connection connection) throws SQLException {
-        Statements known = statements;
+        Statements known = statements.get();
         if (known == null) {
-            LogDialect dialect = LogDialect.of(connection);
-            known = Statements.of(dialect, options);
-            if (!isChecked.getAndSet(true)) {
-                warn(connection, dialect);
-            }
-            statements = known;
+            known = Statements.of(dialect(connection), options, options.tablePrefix());
+            statements.compareAndSet(null, known);
         }
         return known;
     }
 
+    /** Locates the tables when an incarnation opens, which precedes its transactions. The connection must be the log's own. */
     LogDatabase database(Connection connection) throws SQLException {
         LogDatabase known = database;
         if (known == null) {
             known = LogDatabase.of(connection, this, options.tablePrefix());
+            statements.set(Statements.of(dialect(connection), options, qualifiedPrefix(connection)));
             database = known;
+        }
+        return known;
+    }
+
+    private String qualifiedPrefix(Connection connection) throws SQLException {
+        String prefix = options.tablePrefix();
+        return prefix.contains(".")
+                ? prefix
+                : DatabaseLocation.of(connection, prefix + "decision")
+                        .qualify(prefix, connection)
+                        .orElse(prefix);
+    }
+
+    private LogDialect dialect(Connection connection) throws SQLException {
+        LogDialect known = dialect;
+        if (known == null) {
+            known = LogDialect.of(connection);
+            if (!isChecked.getAndSet(true)) {
+                warn(connection, known);
+            }
+            dialect = known;
         }
         return known;
     }

@@ -40,7 +40,8 @@ record Statements(
         Deletion delete,
         Deletion deleteIfFenced) {
 
-    static Statements of(LogDialect dialect, JdbcDecisionLogOptions options) {
+    /** @param qualifiedPrefix for the statements that run on an initiator's connection, whose current schema can be a tenant's */
+    static Statements of(LogDialect dialect, JdbcDecisionLogOptions options, String qualifiedPrefix) {
         SqlDialect sql = dialect.sql();
         String prefix = options.tablePrefix();
         long lockMillis = options.lockTimeout().toMillis();
@@ -55,13 +56,13 @@ record Statements(
                 """
                 INSERT INTO %1$sdecision (seq, decision, content, incarnation)
                 VALUES (?, ?, ?, (SELECT o.incarnation FROM %1$sowner o WHERE o.incarnation = ? AND NOT o.fenced%2$s %3$s))"""
-                        .formatted(prefix, bounds, dialect.lockToCommit());
+                        .formatted(qualifiedPrefix, bounds, dialect.lockToCommit());
         String standing =
                 """
                 SELECT l.log_id, o.fenced, d.content FROM %1$slog l
                 LEFT JOIN %1$sowner o ON o.incarnation = ?
                 LEFT JOIN %1$sdecision d ON d.incarnation = o.incarnation AND d.seq = ?"""
-                        .formatted(prefix);
+                        .formatted(qualifiedPrefix);
         String delete = "DELETE FROM %sdecision WHERE incarnation = ?%s".formatted(prefix, bounds);
         String ifFenced =
                 " AND EXISTS (SELECT 1 FROM %sowner o WHERE o.incarnation = ? AND o.fenced)".formatted(prefix);
@@ -104,7 +105,7 @@ record Statements(
                 AND NOT EXISTS (SELECT 1 FROM %1$sdecision d WHERE d.incarnation = ?)%2$s"""
                         .formatted(prefix, bounds),
                 insert(prefix, sql, Map.of()) + " AND NOT o.fenced" + bounds + commitEnd,
-                insert(prefix, sql, marks) + " AND NOT o.fenced" + dialect.bounds(lockMillis, rideMillis) + commitEnd,
+                insert(qualifiedPrefix, sql, marks) + " AND NOT o.fenced" + dialect.bounds(lockMillis, rideMillis) + commitEnd,
                 dialect.withCommit(insertOrFail),
                 insert(prefix, sql, Map.of()) + bounds + " " + dialect.lockToKeep() + " " + sql.unlessPresent(),
                 dialect.awaitStandby(prefix, bounds),

@@ -47,6 +47,33 @@ class RecordInTransactionIT extends InitiatorTests {
     }
 
     @Test
+    void initiatorInAnotherSchemaCommits() throws SQLException {
+        selectAnotherSchema();
+
+        coordinator.commitIn(initiator, commit);
+
+        assertThat(isWorkDone()).isTrue();
+        assertThat(await(recoverer.read(commit.transaction()))).contains(commit);
+    }
+
+    @Test
+    void initiatorInAnotherSchemaLearnsOfAnAbort() throws SQLException {
+        DecisionRecord abort = Records.abort(commit.transaction());
+        await(recoverer.abort(abort));
+        selectAnotherSchema();
+
+        assertThatExceptionOfType(CommitRefusedException.class)
+                .isThrownBy(() -> coordinator.recordIn(initiator, commit))
+                .satisfies(refusal -> assertThat(refusal.standing()).contains(abort));
+    }
+
+    private void selectAnotherSchema() throws SQLException {
+        execute(
+                initiator,
+                DatabaseServer.isPostgres() ? "SET LOCAL search_path = information_schema" : "USE information_schema");
+    }
+
+    @Test
     void requestOfAFencedCoordinatorCommitsNothing() throws SQLException {
         await(recoverer.fence(incarnation.id()));
 
