@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -97,10 +97,10 @@ final class LaneFinder {
     }
 
     /** Reads the pages that are due, and returns the nanoseconds until the next one is. */
-    long sweep(int slots, LongPredicate isBusy, Duration interval) throws Exception {
+    long sweep(int slots, Predicate<MessageStore.Sighting> isLoadable, Duration interval) throws Exception {
         long now = nanoTime.getAsLong();
         if (now - nextSweepNanos >= 0) {
-            sweepAll(slots, isBusy);
+            sweepAll(slots, isLoadable);
             long end = nanoTime.getAsLong();
             nextSweepNanos = cursor == NO_CURSOR ? end + Math.max(interval.toNanos(), (end - now) * DUTY_DIVISOR) : end;
         }
@@ -108,7 +108,7 @@ final class LaneFinder {
         for (Destination destination : new ArrayList<>(destinations.values())) {
             if (destination.cursor != NO_CURSOR && destination.size() < PAGE_SIZE) {
                 if (now - destination.nextPageNanos >= 0) {
-                    sweepOne(destination, slots, isBusy);
+                    sweepOne(destination, slots, isLoadable);
                 }
                 wait = Math.min(wait, destination.nextPageNanos - now);
             }
@@ -116,10 +116,10 @@ final class LaneFinder {
         return wait;
     }
 
-    private void sweepAll(int slots, LongPredicate isBusy) throws Exception {
+    private void sweepAll(int slots, Predicate<MessageStore.Sighting> isLoadable) throws Exception {
         List<MessageStore.Sighting> page = store.scan(cursor, PAGE_SIZE);
         for (MessageStore.Sighting row : page) {
-            if (isWanted(row, slots, isBusy) && destinationOf(row.lane()).cursor == NO_CURSOR) {
+            if (isWanted(row, slots, isLoadable) && destinationOf(row.lane()).cursor == NO_CURSOR) {
                 want(row.lane());
             }
         }
@@ -135,20 +135,20 @@ final class LaneFinder {
         }
     }
 
-    private void sweepOne(Destination destination, int slots, LongPredicate isBusy) throws Exception {
+    private void sweepOne(Destination destination, int slots, Predicate<MessageStore.Sighting> isLoadable) throws Exception {
         long after = Lane.isIn(destination.cursor, slots) ? destination.cursor : Lane.endOfSlot(destination.cursor);
         List<MessageStore.Sighting> page = store.scan(after, PAGE_SIZE).stream()
                 .filter(row -> row.lane() <= destination.id)
                 .toList();
         int before = destination.size();
-        page.stream().filter(row -> isWanted(row, slots, isBusy)).forEach(row -> want(row.lane()));
+        page.stream().filter(row -> isWanted(row, slots, isLoadable)).forEach(row -> want(row.lane()));
         destination.cursor = page.size() == PAGE_SIZE ? page.get(PAGE_SIZE - 1).lane() : NO_CURSOR;
         destination.nextPageNanos =
                 nanoTime.getAsLong() + (destination.size() == before ? PAUSE_AFTER_IDLE_PAGE.toNanos() : 0);
     }
 
-    private static boolean isWanted(MessageStore.Sighting row, int slots, LongPredicate isBusy) {
-        return row.isReady() && Lane.isIn(row.lane(), slots) && !isBusy.test(row.lane());
+    private static boolean isWanted(MessageStore.Sighting row, int slots, Predicate<MessageStore.Sighting> isLoadable) {
+        return Lane.isIn(row.lane(), slots) && isLoadable.test(row);
     }
 
     private Destination destinationOf(long lane) {

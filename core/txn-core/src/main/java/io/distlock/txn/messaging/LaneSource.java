@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import java.util.function.Predicate;
 import io.distlock.txn.messaging.MessageStore.Row;
 import io.distlock.txn.messaging.MessageStore.State;
 import java.time.Duration;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * visible without it. Ids do not become visible in order, however, so no position is remembered: the owner of a lane reads it from its
  * first row in one statement, and reads it again only after the delivered rows are deleted.
  *
+ * <p>A destination can be down for this instance alone, which may lack its template or a route to its broker. The instance then leaves its
+ * slots to the others for a while. The last active one keeps trying, so that they take turns.
+ *
  * <p>Confined to the relay's thread, except where stated.
  */
 final class LaneSource implements MessageSource {
@@ -46,6 +50,9 @@ final class LaneSource implements MessageSource {
     /** How long a failed lane keeps its place in the window, which limits the rate of attempts in an outage. */
     private static final Duration REST = Duration.ofSeconds(1);
 
+    /** A slot is not handed over while a delivery takes longer than this, because its other lanes would wait for that one. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
     private static final int HINTS_MAX = 50_000;
     private static final int LEAVE_ATTEMPTS = 5;
 
@@ -55,6 +62,10 @@ final class LaneSource implements MessageSource {
     private final RandomGenerator random;
     private final SlotLease lease;
     private final LaneFinder finder;
+    private final DestinationHealth health;
+    private final StaleReads staleReads;
+    private final RelayWarnings standbyWarnings;
+    private final RelayWarnings abandonWarnings;
     private final LatePublications late = new LatePublications();
     private final Window<Long> window = new Window<>();
     private final Queue<Long> hints = new LinkedBlockingQueue<>(HINTS_MAX);
@@ -67,6 +78,10 @@ final class LaneSource implements MessageSource {
 
     private volatile boolean isLingering;
     private int known;
+
+    /** The slots in which destinations that are down are left to the next owner. */
+    private int yielded;
+
     private int lastLoadSize;
     private long lastLoadNanos;
     private long flushNanos;
@@ -83,6 +98,7 @@ final class LaneSource implements MessageSource {
         private boolean hasEnded;
         private boolean hasMore;
         private boolean needsRest;
+        private long startedNanos;
         private long restUntilNanos;
 
         Batch(long lane) {
@@ -95,7 +111,11 @@ final class LaneSource implements MessageSource {
         this.relay = relay;
         this.nanoTime = relay.nanoTime();
         this.random = random;
-        this.lease = new SlotLease(store, nanoTime, random);
+        this.health = new DestinationHealth(relay.retryInterval(), nanoTime);
+        this.staleReads = new StaleReads(nanoTime);
+        this.standbyWarnings = new RelayWarnings(nanoTime);
+        this.abandonWarnings = new RelayWarnings(nanoTime);
+        this.lease = new SlotLease(store, nanoTime, random, staleReads);
         this.finder = new LaneFinder(store, nanoTime);
         this.renewalNanos = nanoTime.getAsLong();
     }
@@ -137,7 +157,7 @@ final class LaneSource implements MessageSource {
             flush();
         }
         Duration interval = lease.others().live().isEmpty() ? SWEEP_INTERVAL_ALONE : SWEEP_INTERVAL;
-        long wait = Math.min(finder.sweep(lease.active(), busy::containsKey, interval), load());
+        long wait = Math.min(finder.sweep(lease.active(), this::isLoadable, interval), load());
         long now = nanoTime.getAsLong();
         wait = ended.isEmpty() ? wait : Math.min(wait, flushNanos - now);
         wait = resting.isEmpty() ? wait : Math.min(wait, resting.element().restUntilNanos - now);
@@ -164,16 +184,40 @@ final class LaneSource implements MessageSource {
     }
 
     private void renew() throws Exception {
-        int inUse = busy.values().stream()
-                .filter(batch -> !batch.hasEnded || batch.result.delivered() > 0)
-                .mapToInt(batch -> Lane.slotBit(batch.lane))
-                .reduce(0, (one, other) -> one | other);
-        if (!lease.renew(inUse, late.slots())) {
+        long now = nanoTime.getAsLong();
+        int inUse = slotsWith(batch -> !batch.hasEnded || batch.result.delivered() > 0);
+        int slow = slotsWith(batch -> !batch.hasEnded && now - batch.startedNanos > SLOW.toNanos());
+        int repairing = late.slots();
+        if (!lease.renew(inUse, slow | repairing, health.isAnyDown())) {
             renewalNanos = nanoTime.getAsLong() + random.nextLong(RENEWAL_RETRY_MAX.toNanos());
             return;
         }
         renewalNanos = nanoTime.getAsLong() + (lease.isBalanced() ? RENEWAL_INTERVAL : HANDOVER_INTERVAL).toNanos();
-        late.update(lease.others(), busy.keySet()).forEach(this::want);
+        late.update(lease.others(), this::isInFlight).forEach(this::want);
+        yielded = lease.isStandby() ? ~repairing : 0;
+        if (lease.isStandby()) {
+            standbyWarnings.warn("This instance cannot deliver to a destination, and leaves ordered messages to other instances for now."
+                    + " Check that it has every template bean and reaches every broker");
+        }
+    }
+
+    private int slotsWith(Predicate<Batch> condition) {
+        return busy.values().stream()
+                .filter(condition)
+                .mapToInt(batch -> Lane.slotBit(batch.lane))
+                .reduce(0, (one, other) -> one | other);
+    }
+
+    private boolean isLoadable(MessageStore.Sighting row) {
+        return isDue(row.lane(), row.state()) && !busy.containsKey(row.lane()) && !isYielded(row.lane());
+    }
+
+    private boolean isDue(long lane, State state) {
+        return state == State.READY || (state == State.POSTPONED && health.hasRecovered(lane));
+    }
+
+    private boolean isYielded(long lane) {
+        return Lane.isIn(lane, yielded) && health.isDown(lane);
     }
 
     /** Must succeed before anything of a new slot is loaded. */
@@ -208,11 +252,17 @@ final class LaneSource implements MessageSource {
         ended.clear();
         resting.clear();
         late.clear();
+        staleReads.leaseLost();
         known = 0;
         abortedNanos = null;
         lease.restart();
         renewalNanos = now;
         return 0;
+    }
+
+    private boolean isInFlight(long lane) {
+        Batch batch = busy.get(lane);
+        return batch != null && !batch.hasEnded;
     }
 
     private boolean hasMessagesInFlight() {
@@ -256,20 +306,21 @@ final class LaneSource implements MessageSource {
 
     private void load(LaneFinder.Destination destination) throws Exception {
         NavigableSet<Long> round = destination.round();
-        round.removeIf(lane -> !Lane.isIn(lane, known) || repeatsLast(lane));
+        round.removeIf(lane -> !Lane.isIn(lane, known) || isYielded(lane) || repeatsLast(lane));
         long room = window.room(destination.id());
         if (round.isEmpty() || room <= 0) {
             return;
         }
         int limit = (int) Math.min(LaneFinder.PAGE_SIZE, room / Window.OVERHEAD + 1);
         List<Row> rows = store.rows(round, limit);
+        staleReads.loaded(rows);
         Map<Long, Batch> batches = new LinkedHashMap<>();
         Map<Long, State> blocked = new HashMap<>();
         int used = 0;
         while (used < rows.size() && room > 0) {
             Row row = rows.get(used++);
             Batch batch = batches.computeIfAbsent(row.lane(), Batch::new);
-            if (row.state() != State.READY) {
+            if (!isDue(row.lane(), row.state())) {
                 blocked.putIfAbsent(row.lane(), row.state());
             } else if (!blocked.containsKey(row.lane())) {
                 batch.rows.add(row);
@@ -341,7 +392,7 @@ final class LaneSource implements MessageSource {
             occupy(batch);
             dispatch(batch, List.of(last.get()), true, result -> {
                 if (result.delivered() == 0) {
-                    late.repeatFailed(lane);
+                    repeatFailed(lane, last.get());
                 }
                 end(batch, new Delivery.Result(0, null), result.delivered() == 0);
             });
@@ -349,11 +400,22 @@ final class LaneSource implements MessageSource {
         return last.isPresent();
     }
 
+    private void repeatFailed(long lane, StoredMessage message) {
+        health.failed(lane);
+        if (!late.repeatFailed(lane, nanoTime.getAsLong(), lease.isStandby())) {
+            abandonWarnings.warn(
+                    ("Message %s cannot be repeated, and its key is left to another instance. If an instance was paused recently,"
+                                    + " an older message may have been delivered after it")
+                            .formatted(message.id()));
+        }
+    }
+
     private void dispatch(Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
         relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), onEnd));
     }
 
     private void occupy(Batch batch) {
+        batch.startedNanos = nanoTime.getAsLong();
         busy.put(batch.lane, batch);
         window.add(Lane.endOfDestination(batch.lane), batch.weight);
     }
@@ -362,6 +424,12 @@ final class LaneSource implements MessageSource {
         batch.result = result;
         batch.needsRest = needsRest;
         batch.hasEnded = true;
+        if (result.delivered() > 0 && health.delivered(batch.lane)) {
+            finder.sweepNow();
+        }
+        if (result.error() != null) {
+            health.failed(batch.lane);
+        }
         long now = nanoTime.getAsLong();
         if (batch.hasMore || ended.size() >= LaneFinder.PAGE_SIZE) {
             flushNanos = now;
@@ -386,6 +454,7 @@ final class LaneSource implements MessageSource {
             }
         }
         store.delete(delivered, lease.id());
+        staleReads.deleted(delivered);
         store.postpone(failures);
         for (Batch batch : ended) {
             if (batch.needsRest) {

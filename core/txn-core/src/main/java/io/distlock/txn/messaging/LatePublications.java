@@ -1,5 +1,7 @@
 package io.distlock.txn.messaging;
 
+import java.util.function.LongPredicate;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -35,6 +37,9 @@ final class LatePublications {
         private int weight = WEIGHT_OF_LANE;
         private boolean hasDelivered;
         private boolean isDue;
+
+        /** When the pending repetition first failed. */
+        private @Nullable Long failedNanos;
     }
 
     /** @param lastId the highest id in the table after the takeover */
@@ -71,10 +76,10 @@ final class LatePublications {
     /**
      * Ends the takeovers whose former owners are no longer in the roster.
      *
-     * @param busy the lanes whose deliveries have not ended
+     * @param isInFlight whether the delivery of a lane has not ended
      * @return the lanes that have a message to repeat
      */
-    List<Long> update(Roster roster, Set<Long> busy) {
+    List<Long> update(Roster roster, LongPredicate isInFlight) {
         Set<String> lost = roster.lost().stream().map(Roster.Member::id).collect(Collectors.toSet());
         // A slot can have several former owners, and each one is repaired when it leaves.
         int ended = slotsOf(takeovers.stream().filter(takeover -> !lost.contains(takeover.formerOwner())));
@@ -88,7 +93,7 @@ final class LatePublications {
             watch.isDue |= Lane.isIn(lane, ended);
             if (watch.isDue && watch.last != null) {
                 due.add(lane);
-            } else if (!Lane.isIn(lane, awaited) && !busy.contains(lane)) {
+            } else if (!Lane.isIn(lane, awaited) && !isInFlight.test(lane)) {
                 weight -= watch.weight;
                 all.remove();
             }
@@ -106,11 +111,20 @@ final class LatePublications {
         return Optional.of(watch.last);
     }
 
-    void repeatFailed(long lane) {
+    /**
+     * Schedules another attempt, or gives up after {@link Roster#MEMORY} and returns false.
+     *
+     * @param mayGiveUp whether another instance is waiting for the slot
+     */
+    boolean repeatFailed(long lane, long nowNanos, boolean mayGiveUp) {
         Watch watch = lanes.get(lane);
-        if (watch != null) {
-            watch.isDue = true;
+        if (watch == null) {
+            return true;
         }
+        long since = Objects.requireNonNullElse(watch.failedNanos, nowNanos);
+        watch.failedNanos = since;
+        watch.isDue = !mayGiveUp || nowNanos - since < Roster.MEMORY.toNanos();
+        return watch.isDue;
     }
 
     void clear() {

@@ -28,9 +28,9 @@ interface MessageStore {
     /**
      * The lane of a row.
      *
-     * @param isReady whether the row belongs to this service, and is neither undecided nor postponed
+     * @param state {@link State#HELD} also for a row of another service
      */
-    record Sighting(long lane, boolean isReady) {}
+    record Sighting(long lane, State state) {}
 
     record Failure(long id, String error, Duration delay) {}
 

@@ -48,11 +48,15 @@ public final class MessageTable implements MessageStore {
 
     private static final String INSERT =
             "INSERT INTO %s (lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at) VALUES ";
+    private static final String SCAN =
+            """
+            SELECT lane, CASE WHEN held OR NOT (%s) THEN 1 WHEN retry_at > %s THEN 2 ELSE 0 END
+            FROM %s WHERE lane > %s ORDER BY lane LIMIT %s""";
     private static final String ROWS =
             """
-            SELECT id, lane, CASE WHEN retry_at > %s THEN 2 WHEN held OR created_at >=
-              (SELECT min(b.created_at) FROM distlock_txn_branch b WHERE b.state = 'SENDING' AND b.%s) THEN 1 ELSE 0 END,
-              attempts, content_length, CASE WHEN content_length <= %s THEN content END
+            SELECT id, lane, CASE WHEN held OR created_at >=
+              (SELECT min(b.created_at) FROM distlock_txn_branch b WHERE b.state = 'SENDING' AND b.%s) THEN 1
+              WHEN retry_at > %s THEN 2 ELSE 0 END, attempts, content_length, CASE WHEN content_length <= %s THEN content END
             FROM %s WHERE lane IN (%s) ORDER BY lane, backdated, id LIMIT %s""";
     private static final String ROLLED_BACK =
             """
@@ -219,25 +223,18 @@ public final class MessageTable implements MessageStore {
     @Override
     public List<Sighting> scan(long afterLane, int limit) throws Exception {
         return query(
-                dialect ->
-                        ("SELECT lane, %s AND NOT held AND (retry_at IS NULL OR retry_at <= %s) FROM %s WHERE lane > %s"
-                                        + " ORDER BY lane LIMIT %s")
-                                .formatted(isOwn, dialect.now(), byLane(dialect), afterLane, limit),
-                (row, dialect) -> new Sighting(row.getLong(1), row.getBoolean(2)));
+                dialect -> SCAN.formatted(isOwn, dialect.now(), byLane(dialect), afterLane, limit),
+                (row, dialect) -> new Sighting(row.getLong(1), state(row.getInt(2))));
     }
 
     @Override
     public List<Row> rows(Collection<Long> lanes, int limit) throws Exception {
         return query(
-                dialect -> ROWS.formatted(dialect.now(), isOwn, INLINE_LENGTH_MAX, byLane(dialect), list(lanes), limit),
+                dialect -> ROWS.formatted(isOwn, dialect.now(), INLINE_LENGTH_MAX, byLane(dialect), list(lanes), limit),
                 (row, dialect) -> new Row(
                         row.getLong(1),
                         row.getLong(2),
-                        switch (row.getInt(3)) {
-                            case 0 -> State.READY;
-                            case 1 -> State.HELD;
-                            default -> State.POSTPONED;
-                        },
+                        state(row.getInt(3)),
                         row.getInt(4),
                         row.getInt(5),
                         row.getString(6)));
@@ -409,6 +406,14 @@ public final class MessageTable implements MessageStore {
     /** InnoDB scans a small table, and a write then waits for the uncommitted rows of the application. */
     private static String using(SqlDialect dialect, String index) {
         return dialect.platform().equals("mysql") ? NAME + " FORCE INDEX (" + index + ")" : NAME;
+    }
+
+    private static State state(int code) {
+        return switch (code) {
+            case 0 -> State.READY;
+            case 1 -> State.HELD;
+            default -> State.POSTPONED;
+        };
     }
 
     private static String list(Collection<Long> numbers) {

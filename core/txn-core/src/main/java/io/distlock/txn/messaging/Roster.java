@@ -15,14 +15,17 @@ record Roster(List<Member> members) {
 
     private static final String LIVE = "live";
     private static final String LOST = "lost";
+    private static final String ACTIVE = "active";
+    private static final String STANDBY = "standby";
 
     /**
      * One term of an instance, which gets a new id after losing its lease.
      *
      * @param slots one bit for each; those of a lost member are free
      * @param untilMillis the end of the lease, by the database's clock
+     * @param isStandby whether it leaves all slots to the others, because it cannot deliver to a destination
      */
-    record Member(String id, boolean isLive, int slots, long untilMillis) {}
+    record Member(String id, boolean isLive, int slots, long untilMillis, boolean isStandby) {}
 
     static Roster parse(String text) {
         return new Roster(text.lines()
@@ -31,7 +34,8 @@ record Roster(List<Member> members) {
                         parts[1],
                         parts[0].equals(LIVE),
                         Integer.parseUnsignedInt(parts[2], 2),
-                        Long.parseLong(parts[3])))
+                        Long.parseLong(parts[3]),
+ parts.length > 4 && parts[4].equals(STANDBY)))
                 .toList());
     }
 
@@ -42,12 +46,13 @@ record Roster(List<Member> members) {
 
     String text() {
         return members.stream()
-                .map(member -> "%s %s %s %s\n"
+                .map(member -> "%s %s %s %s %s\n"
                         .formatted(
                                 member.isLive() ? LIVE : LOST,
                                 member.id(),
                                 Integer.toBinaryString(member.slots()),
-                                member.untilMillis()))
+                                member.untilMillis(),
+                                member.isStandby() ? STANDBY : ACTIVE))
                 .collect(Collectors.joining());
     }
 
@@ -59,7 +64,8 @@ record Roster(List<Member> members) {
                         member.id(),
                         member.isLive() && nowMillis < member.untilMillis(),
                         member.slots(),
-                        member.untilMillis()))
+                        member.untilMillis(),
+                        member.isStandby()))
                 .toList());
     }
 
@@ -80,6 +86,11 @@ record Roster(List<Member> members) {
 
     List<Member> lost() {
         return members.stream().filter(member -> !member.isLive()).toList();
+    }
+
+    /** The number of live members that take slots. */
+    int activeCount() {
+        return (int) live().stream().filter(member -> !member.isStandby()).count();
     }
 
     int freeSlots() {

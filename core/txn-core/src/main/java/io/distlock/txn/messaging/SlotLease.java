@@ -18,17 +18,20 @@ final class SlotLease {
     private final MessageStore store;
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
+    private final StaleReads staleReads;
 
     private String id;
     private String formerId = "";
+    private boolean isStandby;
     private Roster others = new Roster(List.of());
     private volatile Term term = new Term(0, 0, 0);
 
     /** @param leaving the owned slots that are given up as soon as nothing of them is in flight */
     private record Term(int owned, int leaving, long untilNanos) {}
 
-    SlotLease(MessageStore store, LongSupplier nanoTime, RandomGenerator random) {
+    SlotLease(MessageStore store, LongSupplier nanoTime, RandomGenerator random, StaleReads staleReads) {
         this.store = store;
+        this.staleReads = staleReads;
         this.nanoTime = nanoTime;
         this.random = random;
         this.id = newId();
@@ -55,11 +58,17 @@ final class SlotLease {
         return others;
     }
 
+    /** Whether this instance leaves its slots to the others, as of the last renewal. */
+    boolean isStandby() {
+        return isStandby;
+    }
+
     /** Whether no member has slots to hand over, as of the last renewal. */
     boolean isBalanced() {
-        int share = shareBeside(others);
+        int active = others.activeCount() + (isStandby ? 0 : 1);
         return term.leaving() == 0
-                && others.live().stream().allMatch(member -> Integer.bitCount(member.slots()) <= share);
+                && others.live().stream()
+                        .allMatch(member -> Integer.bitCount(member.slots()) <= share(member.isStandby(), active));
     }
 
     /**
@@ -67,11 +76,13 @@ final class SlotLease {
      *
      * @param busy the slots that have messages in flight or results to record
      * @param pinned the slots that must stay with this instance
+     * @param prefersStandby whether to give up all slots, unless no other member would take them
      * @return false if another instance has changed the roster meanwhile, or the lease is lost
      */
-    boolean renew(int busy, int pinned) throws Exception {
+    boolean renew(int busy, int pinned, boolean prefersStandby) throws Exception {
         long started = nanoTime.getAsLong();
         MessageStore.StoredRoster stored = store.roster();
+        staleReads.readRoster(stored.revision());
         Roster roster = Roster.parse(stored.text()).at(stored.nowMillis());
         Term before = term;
         if (before.owned() != 0
@@ -82,18 +93,23 @@ final class SlotLease {
             return false;
         }
         Roster rest = roster.without(id).without(formerId);
-        int share = shareBeside(rest);
+        boolean standsBy = prefersStandby && rest.activeCount() > 0;
+        int share = share(standsBy, rest.activeCount() + 1);
         int released = before.leaving() & ~busy;
         int kept = before.owned() & ~released;
         // The update can succeed without an answer, so the released slots are given up first.
         term = new Term(kept, before.leaving() & busy, before.untilNanos());
         int owned = kept | lowest(rest.freeSlots() & ~kept, share - Integer.bitCount(kept));
-        Roster renewed = rest.with(new Roster.Member(id, true, owned, stored.nowMillis() + Roster.LEASE.toMillis()));
+        Roster renewed = rest.with(new Roster.Member(id, true, owned, stored.nowMillis() + Roster.LEASE.toMillis(), standsBy));
         if (!store.replaceRoster(stored.revision(), renewed.text()) || isLost()) {
             return false;
         }
+        staleReads.wroteRoster(stored.revision() + 1);
+        // Standby is announced one renewal ahead, so that the others are already polling when the slots become free.
+        int surplus = standsBy && !isStandby ? 0 : Integer.bitCount(owned) - share;
         others = rest;
-        term = new Term(owned, lowest(owned & ~pinned, Integer.bitCount(owned) - share), started + VALIDITY.toNanos());
+        isStandby = standsBy;
+        term = new Term(owned, lowest(owned & ~pinned, surplus), started + VALIDITY.toNanos());
         return true;
     }
 
@@ -121,9 +137,8 @@ final class SlotLease {
         return HexFormat.of().toHexDigits(random.nextLong());
     }
 
-    private static int shareBeside(Roster others) {
-        int members = others.live().size() + 1;
-        return (Lane.SLOTS + members - 1) / members;
+    private static int share(boolean isStandby, int activeMembers) {
+        return isStandby ? 0 : (Lane.SLOTS + activeMembers - 1) / activeMembers;
     }
 
     private static int lowest(int slots, int count) {

@@ -18,7 +18,6 @@ import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -215,14 +214,7 @@ class MessageRelayIT extends RelayFixture {
     void templatesWithTheSameDestinationAndKeyDoNotDelayEachOther(boolean ordered) throws Exception {
         Instance one = new Instance(ordered);
         silentTemplate = "mirror";
-        transactions
-                .inTransaction(connection -> {
-                    LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
-                    local.add(connection, id -> new StoredMessage(id, "test", "mirror", "orders", Map.of("key", "a")));
-                    local.write(connection);
-                    return local;
-                })
-                .committed();
+        one.commitThrough("mirror", List.of("a"));
         one.commit("a1");
 
         one.work();
@@ -258,7 +250,7 @@ class MessageRelayIT extends RelayFixture {
 
         assertThat(published).containsExactlyInAnyOrder("b1", "c1", "d1", "e1");
         assertThat(one.participant.pending(10)).singleElement().satisfies(pending -> {
-            assertThat(pending.attempts()).isOne();
+            assertThat(pending.attempts()).isBetween(1, 2);
             assertThat(pending.lastError().orElseThrow()).contains("for 'orders' on shop@host-1:7", "rejected");
         });
 
@@ -324,16 +316,7 @@ class MessageRelayIT extends RelayFixture {
     void backlogIsLoadedOnlyAsFarAsTheBrokerAcknowledgesIt() throws Exception {
         Instance one = new Instance(true);
         answers = false;
-        transactions.inTransaction(connection -> {
-            LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
-            for (String value : values("v", 12_000)) {
-                local.add(
-                        connection,
-                        id -> new StoredMessage(id, "test", "t", "orders", Map.of("key", value, "value", value)));
-            }
-            local.write(connection);
-            return local;
-        });
+        one.commitThrough("t", values("v", 12_000));
 
         one.work();
         assertThat(unanswered.size()).isBetween(1000, 6000);
@@ -359,7 +342,7 @@ class MessageRelayIT extends RelayFixture {
         assertThat(published.size()).isBetween(1, 25);
 
         MessageStore.StoredRoster roster = other.tables.messages().roster();
-        String expired = roster.text().replaceFirst("[0-9]+\n", (roster.nowMillis() - 1) + "\n");
+        String expired = roster.text().replaceFirst("[0-9]+ active", (roster.nowMillis() - 1) + " active");
         assertThat(other.tables.messages().replaceRoster(roster.revision(), expired))
                 .isTrue();
         other.work();

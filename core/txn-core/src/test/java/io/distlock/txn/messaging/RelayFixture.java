@@ -142,6 +142,12 @@ abstract class RelayFixture {
     /** Lets a message follow another one unless that was rejected, as Kafka does. */
     private final class Broker implements MessageSender {
 
+        private final Set<String> missingTemplates;
+
+        Broker(Set<String> missingTemplates) {
+            this.missingTemplates = missingTemplates;
+        }
+
         @Override
         public void send(StoredMessage message) {
             throw new UnsupportedOperationException();
@@ -149,6 +155,9 @@ abstract class RelayFixture {
 
         @Override
         public Optional<Publication> start(StoredMessage message) {
+            if (missingTemplates.contains(message.template())) {
+                throw new IllegalStateException("No template " + message.template());
+            }
             if (message.template().equals(silentTemplate)) {
                 CompletableFuture<Void> never = new CompletableFuture<>();
                 return Optional.of(() -> never);
@@ -183,6 +192,7 @@ abstract class RelayFixture {
 
     final class Instance {
 
+        final Set<String> missingTemplates = new HashSet<>();
         final MessageTables tables;
         final MessageRelay relay;
         final MessageRelay.Run run;
@@ -199,7 +209,7 @@ abstract class RelayFixture {
                     new OutboxTable("messages", transactions, TestTimeout.LIMIT),
                     new MessageTable("messages", transactions, TestTimeout.LIMIT),
                     ordered);
-            relay = new MessageRelay("shop@host-1:7", tables, new Broker(), retryInterval, () -> nanos, random);
+            relay = new MessageRelay("shop@host-1:7", tables, new Broker(missingTemplates), retryInterval, () -> nanos, random);
             run = relay.start(Runnable::run);
             participant = new MessageParticipant(tables, relay);
             engine = new TransactionEngine(EngineSetup.of(
@@ -220,6 +230,23 @@ abstract class RelayFixture {
 
         void commit(String... values) throws Exception {
             transactions.inTransaction(connection -> write(connection, values)).committed();
+        }
+
+        /** Commits a message of the template for each value, with the value as its key. */
+        void commitThrough(String template, List<String> values) throws Exception {
+            transactions
+                    .inTransaction(connection -> {
+                        LocalMessages local = participant.local(UnaryOperator.identity(), random);
+                        for (String value : values) {
+                            local.add(
+                                    connection,
+                                    id -> new StoredMessage(
+                                            id, "test", template, "orders", Map.of("key", value, "value", value)));
+                        }
+                        local.write(connection);
+                        return local;
+                    })
+                    .committed();
         }
 
         LocalMessages write(Connection connection, String... values) throws SQLException {

@@ -46,7 +46,8 @@ final class RelayScenario {
     private static final String LATE = "a former owner publishes late";
     private static final String PAUSE_IN_STEP = "an instance pauses before a statement";
     private static final String CRASH = "an instance crashes with messages in flight";
-    static final String[] SOMETIMES = {LATE, PAUSE_IN_STEP, CRASH};
+    private static final String CUT_OFF = "an instance that cannot reach a topic tries to deliver to it";
+    static final String[] SOMETIMES = {LATE, PAUSE_IN_STEP, CRASH, CUT_OFF};
 
     private static final int TICK_MILLIS = 100;
     private static final int TICKS_PER_SECOND = 1000 / TICK_MILLIS;
@@ -121,7 +122,7 @@ final class RelayScenario {
 
     private void disturb(int number) {
         Instance instance = instances.get(number);
-        int kind = random.nextInt(4);
+        int kind = random.nextInt(5);
         simulation.trace("tick {}: fault {} of instance {}", tick, kind, number);
         switch (kind) {
             case 0 -> instance.pause();
@@ -132,6 +133,7 @@ final class RelayScenario {
                 }
                 instances.set(number, new Instance(number));
             }
+            case 3 -> instances.forEach(each -> each.isCutOff = each.number == number);
             default -> {
                 instance.abort();
                 instance.close();
@@ -142,8 +144,10 @@ final class RelayScenario {
 
     /** Runs until the table has been empty, and nothing has been in flight, for long enough that all repairs are due. */
     private void settle() {
-        for (int quiet = 0, left = 300 * TICKS_PER_SECOND; quiet < 5 * TICKS_PER_SECOND; left--) {
-            assertThat(left).as("ticks left to deliver rows %s", table.keySet()).isPositive();
+        for (int quiet = 0, left = 700 * TICKS_PER_SECOND; quiet < 5 * TICKS_PER_SECOND; left--) {
+            assertThat(left)
+                    .as("ticks left to deliver rows %s with the roster %s", table.keySet(), sharedRoster.text)
+                    .isPositive();
             run(1);
             boolean isQuiet = tick > trafficUntil
                     && table.isEmpty()
@@ -233,6 +237,10 @@ final class RelayScenario {
         private final LaneSource source;
         private boolean isPaused;
         private boolean pausesInStep;
+
+        /** Lasts beyond the episode, so only another instance can deliver to one of the topics. */
+        private boolean isCutOff;
+
         private long position;
 
         Instance(int number) {
@@ -303,7 +311,7 @@ final class RelayScenario {
             return visible()
                     .filter(row -> row.lane > afterLane)
                     .limit(limit)
-                    .map(row -> new Sighting(row.lane, state(row) == State.READY))
+                    .map(row -> new Sighting(row.lane, state(row)))
                     .toList();
         }
 
@@ -447,8 +455,13 @@ final class RelayScenario {
 
             /** A failed message may have arrived. */
             void transmit() {
-                boolean fails = tick < trafficUntil && random.nextInt(12) == 0;
-                if (!fails || random.nextBoolean()) {
+                boolean isUnreachable = isCutOff && message.address().equals("topic0");
+                if (isUnreachable) {
+                    simulation.trace("tick {}: instance {} cannot send message {}", tick, number, message.id());
+                    simulation.sometimes(CUT_OFF);
+                }
+                boolean fails = isUnreachable || (tick < trafficUntil && random.nextInt(12) == 0);
+                if (!fails || (!isUnreachable && random.nextBoolean())) {
                     arrive(message, number);
                 }
                 if (!fails) {

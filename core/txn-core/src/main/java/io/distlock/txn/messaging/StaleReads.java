@@ -1,0 +1,51 @@
+package io.distlock.txn.messaging;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Warns if the relay does not read its own writes, as behind a proxy that sends queries to replicas. Confined to the relay's thread. */
+final class StaleReads {
+
+    private final RelayWarnings warnings;
+    private Set<Long> lastDeleted = Set.of();
+    private long lastRevision;
+
+    StaleReads(LongSupplier nanoTime) {
+        this.warnings = new RelayWarnings(nanoTime);
+    }
+
+    void deleted(List<Long> ids) {
+        if (!ids.isEmpty()) {
+            lastDeleted = new HashSet<>(ids);
+        }
+    }
+
+    void loaded(List<MessageStore.Row> rows) {
+        if (rows.stream().anyMatch(row -> lastDeleted.contains(row.id()))) {
+            warn();
+        }
+    }
+
+    /** Forgets the last deletion, which has no effect if the lease has ended. */
+    void leaseLost() {
+        lastDeleted = Set.of();
+    }
+
+    void wroteRoster(long revision) {
+        lastRevision = revision;
+    }
+
+    void readRoster(long revision) {
+        if (revision < lastRevision) {
+            warn();
+        }
+    }
+
+    private void warn() {
+        warnings.warn("The database has returned an outdated state of the messages, which can repeat, reorder and delay them. Unless it"
+                + " has just failed over, a proxy sends queries to a replica: name a pool that connects only to the primary in"
+                + " distlock.txn.messages.data-source");
+    }
+}
