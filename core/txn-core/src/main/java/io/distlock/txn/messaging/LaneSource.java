@@ -44,8 +44,10 @@ final class LaneSource implements MessageSource {
     /** A single instance learns of every commit without a sweep. */
     private static final Duration SWEEP_INTERVAL_ALONE = Duration.ofMillis(500);
 
-    /** Under load, commits are collected for this long, so that one query loads many. */
-    private static final Duration LINGER = Duration.ofMillis(5);
+    /** Under load, commits are collected for this long per row of the last query, so that the next one loads many. */
+    private static final Duration LINGER_PER_ROW = Duration.ofMillis(5);
+
+    private static final Duration LINGER_MAX = Duration.ofMillis(20);
 
     /** How long a failed lane keeps its place in the window, which limits the rate of attempts in an outage. */
     private static final Duration REST = Duration.ofSeconds(1);
@@ -289,7 +291,8 @@ final class LaneSource implements MessageSource {
         if (loadable.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        long linger = lastLoadNanos + LINGER.toNanos() - nanoTime.getAsLong();
+        long pause = Math.min(lastLoadSize * LINGER_PER_ROW.toNanos(), LINGER_MAX.toNanos());
+        long linger = lastLoadNanos + pause - nanoTime.getAsLong();
         boolean isUnderLoad =
                 lastLoadSize > 1 || (lastLoadSize == 1 && !relay.dispatcher().isIdle());
         if (linger > 0 && isUnderLoad && lastLoadSize < LaneFinder.PAGE_SIZE / 2) {

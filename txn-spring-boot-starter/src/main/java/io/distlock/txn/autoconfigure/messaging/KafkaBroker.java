@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import org.springframework.util.ReflectionUtils;
+import java.util.Objects;
+import java.lang.reflect.Field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distlock.concurrent.Waits;
@@ -15,7 +18,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
@@ -25,7 +27,8 @@ import org.springframework.messaging.Message;
 /** Kafka, with the converter, interceptors, serializers and settings of the application's templates. Thread-safe. */
 final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
-    private static final String INTERCEPTOR_FIELD = "producerInterceptor";
+    /** The template has a setter for it, but no getter. */
+    private static final Field INTERCEPTOR = interceptorField();
 
     private final Templates<?> templates;
     private final ConfigurableListableBeanFactory beans;
@@ -125,11 +128,18 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
         return Templates.required(factory, "The KafkaTemplate has no producer factory");
     }
 
-    /** The template has a setter for it, but no getter. */
     @SuppressWarnings("unchecked")
     private static Optional<ProducerInterceptor<Object, Object>> interceptorOf(KafkaTemplate<?, ?> template) {
         Object target = AopProxyUtils.getSingletonTarget(template);
         return Optional.ofNullable((ProducerInterceptor<Object, Object>)
-                new DirectFieldAccessor(target == null ? template : target).getPropertyValue(INTERCEPTOR_FIELD));
+                ReflectionUtils.getField(INTERCEPTOR, target == null ? template : target));
+    }
+
+    private static Field interceptorField() {
+        Field field = Objects.requireNonNull(
+                ReflectionUtils.findField(KafkaTemplate.class, "producerInterceptor"),
+                "This version of KafkaTemplate has no field producerInterceptor");
+        ReflectionUtils.makeAccessible(field);
+        return field;
     }
 }
