@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import java.util.concurrent.Executor;
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import io.distlock.txn.messaging.StoredMessage;
 import java.time.Duration;
@@ -44,18 +46,22 @@ final class KafkaSender implements AutoCloseable {
 
     private final ProducerFactory<?, ?> original;
     private final Function<Map<String, Object>, Producer<byte[], byte[]>> producers;
+    private final Executor opener;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Session session;
-    private @Nullable RuntimeException openFailure; // guarded by the lock
-    private long openFailureNanos; // guarded by the lock
 
     KafkaSender(ProducerFactory<?, ?> original) {
-        this(original, config -> new KafkaProducer<>(config));
+        this(original, config -> new KafkaProducer<>(config), KafkaSender::runOnNewThread);
     }
 
-    KafkaSender(ProducerFactory<?, ?> original, Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
+    /** @param opener creates the producers, which can wait for a name server or a login */
+    KafkaSender(
+            ProducerFactory<?, ?> original,
+            Function<Map<String, Object>, Producer<byte[], byte[]>> producers,
+            Executor opener) {
         this.original = original;
         this.producers = producers;
+        this.opener = opener;
     }
 
     Publication start(StoredMessage message) {
@@ -76,10 +82,12 @@ final class KafkaSender implements AutoCloseable {
         lock.lock();
         try {
             Session current = session;
-            if (current == null || current.isClosed.get() || !config.equals(current.source)) {
+            if (current == null || current.hasEnded() || !config.equals(current.source)) {
                 close();
-                current = open(config);
-                session = current;
+                Session next = new Session(config);
+                opener.execute(() -> next.open(producers));
+                session = next;
+                return next;
             }
             return current;
         } finally {
@@ -87,18 +95,10 @@ final class KafkaSender implements AutoCloseable {
         }
     }
 
-    /** Repeats a recent failure, such as an unknown host, because a backlog would otherwise create a producer for each record. */
-    private Session open(Map<String, Object> config) {
-        if (openFailure != null && System.nanoTime() - openFailureNanos < REOPEN_DELAY.toNanos()) {
-            throw openFailure;
-        }
-        try {
-            return new Session(config, producers);
-        } catch (RuntimeException e) {
-            openFailure = e;
-            openFailureNanos = System.nanoTime();
-            throw e;
-        }
+    private static void runOnNewThread(Runnable task) {
+        Thread thread = new Thread(task, "distlock-txn-messages-producer");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private static Map<String, Object> forDelivery(Map<String, Object> original) {
@@ -119,20 +119,38 @@ final class KafkaSender implements AutoCloseable {
     private static final class Session {
 
         private final Map<String, Object> source;
-        private final Producer<byte[], byte[]> producer;
+        private final CompletableFuture<Producer<byte[], byte[]>> producer = new CompletableFuture<>();
         private final long waitMillis;
         private final AtomicBoolean isClosed = new AtomicBoolean();
+        private volatile long failedNanos;
 
-        Session(Map<String, Object> source, Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
+        Session(Map<String, Object> source) {
             this.source = new HashMap<>(source);
             Object maxBlock = source.getOrDefault(ProducerConfig.MAX_BLOCK_MS_CONFIG, WAIT_MAX_MILLIS);
             this.waitMillis = Math.min(Long.parseLong(maxBlock.toString().trim()), WAIT_MAX_MILLIS);
-            this.producer = producers.apply(forDelivery(source));
+        }
+
+        void open(Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
+            try {
+                Producer<byte[], byte[]> opened = producers.apply(forDelivery(source));
+                if (!producer.complete(opened)) {
+                    opened.close(Duration.ZERO);
+                }
+            } catch (RuntimeException | Error e) {
+                failedNanos = System.nanoTime();
+                producer.completeExceptionally(e);
+            }
+        }
+
+        /** A failure to open, such as an unknown host, lasts a while, because a backlog would otherwise create a producer per record. */
+        boolean hasEnded() {
+            return isClosed.get()
+                    || (producer.isCompletedExceptionally() && System.nanoTime() - failedNanos >= REOPEN_DELAY.toNanos());
         }
 
         void close() {
-            if (!isClosed.getAndSet(true)) {
-                producer.close(Duration.ZERO);
+            if (!isClosed.getAndSet(true) && !producer.cancel(false) && !producer.isCompletedExceptionally()) {
+                Waits.join(producer).close(Duration.ZERO);
             }
         }
     }
@@ -194,10 +212,20 @@ final class KafkaSender implements AutoCloseable {
         }
 
         private void send(long waitedMillis) {
+            if (!session.producer.isDone()) {
+                refused(new TimeoutException("The producer has not started after 0 ms"), waitedMillis);
+            } else if (session.producer.isCompletedExceptionally()) {
+                var unused = session.producer.whenComplete((none, failure) -> failed(failure));
+            } else {
+                send(Waits.join(session.producer), waitedMillis);
+            }
+        }
+
+        private void send(Producer<byte[], byte[]> producer, long waitedMillis) {
             Thread caller = Thread.currentThread();
             AtomicBoolean isRefused = new AtomicBoolean();
             try {
-                var unused = session.producer.send(record, (metadata, failure) -> {
+                var unused = producer.send(record, (metadata, failure) -> {
                     if (failure == null) {
                         result.complete(null);
                     } else if (!Thread.currentThread().equals(caller)) {
@@ -241,7 +269,7 @@ final class KafkaSender implements AutoCloseable {
             }
         }
 
-        private void failed(Exception failure) {
+        private void failed(Throwable failure) {
             boolean isAborted = session.isClosed.get();
             boolean mustClose;
             synchronized (this) {

@@ -1,5 +1,9 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import org.apache.kafka.common.KafkaException;
+import java.util.function.Supplier;
+import java.util.concurrent.Executor;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.concurrent.Waits;
@@ -67,14 +71,64 @@ class KafkaSenderTests {
                 .withRootCauseInstanceOf(UnknownTopicOrPartitionException.class);
     }
 
+    @Test
+    void producerThatStartsSlowlyBlocksNobodyAndServesTheRetry() {
+        List<Runnable> openings = new ArrayList<>();
+        KafkaSender sender =
+                sender(() -> new StubProducer(callback -> callback.onCompletion(null, null)), openings::add);
+
+        assertThat(sender.start(MESSAGE).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withMessageContaining("The producer has not started");
+        openings.remove(0).run();
+
+        assertThat(sender.start(MESSAGE).result()).isCompleted();
+        assertThat(openings).isEmpty();
+    }
+
+    @Test
+    void producerThatStartsAfterTheAbortIsClosed() {
+        List<Runnable> openings = new ArrayList<>();
+        List<Callback> sent = new CopyOnWriteArrayList<>();
+        StubProducer producer = new StubProducer(sent::add);
+        KafkaSender sender = sender(() -> producer, openings::add);
+        Publication waiting = sender.start(MESSAGE);
+
+        sender.close();
+        openings.remove(0).run();
+
+        assertThat(waiting.result()).failsWithin(TestTimeout.LIMIT);
+        assertThat(producer.isClosed).isTrue();
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void failureToCreateTheProducerIsTheErrorOfTheRecord() {
+        KafkaSender sender = sender(
+                () -> {
+                    throw new KafkaException("No resolvable bootstrap urls");
+                },
+                Runnable::run);
+
+        assertThat(sender.start(MESSAGE).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withCauseInstanceOf(KafkaException.class);
+    }
+
     private static Publication refusedBecauseOf(Exception cause) {
         return start(new StubProducer(callback ->
                 callback.onCompletion(null, new TimeoutException("Topic not present in metadata after 0 ms", cause))));
     }
 
     private static Publication start(StubProducer producer) {
+        return sender(() -> producer, Runnable::run).start(MESSAGE);
+    }
+
+    private static KafkaSender sender(Supplier<StubProducer> producers, Executor opener) {
         Map<String, Object> config = Map.of("max.block.ms", 20);
-        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), settings -> producer).start(MESSAGE);
+        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), settings -> producers.get(), opener);
     }
 
     private static final class StubProducer extends MockProducer<byte[], byte[]> {
