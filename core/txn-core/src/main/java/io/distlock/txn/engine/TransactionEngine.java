@@ -101,7 +101,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
             throw new IllegalStateException(
                     "Transaction %s was begun by another service, which would have to wait for '%s', and a local transaction"
                                     .formatted(transaction.id(), branch.name())
-                            + " cannot be prepared. Set distlock.txn.xa.enabled=true in this service."
+                            + " cannot be prepared. Set distlock.txn.services in this service (or distlock.txn.xa.enabled=true for JTA)."
                             + " Alternatively, make the work a TCC participant, or use REQUIRES_NEW if it may commit"
                             + " even when the caller rolls back");
         }

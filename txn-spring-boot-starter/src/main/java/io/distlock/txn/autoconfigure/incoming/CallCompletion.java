@@ -88,7 +88,7 @@ final class CallCompletion implements EarlierCalls {
                                 .formatted(callback.get().getClass().getName()),
                         xa.isPresent()
                                 ? "Create table distlock_txn_branch in the primary XA database from io/distlock/txn/branch-<platform>.sql, or set distlock.initialize-schema=always."
-                                : "Call a @TccParticipant in the same request, or set distlock.txn.xa.enabled=true.");
+                                : "Call a @TccParticipant in the same request, or set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA).");
             }
         } catch (Exception e) {
             logger.warn(

@@ -229,7 +229,8 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                                     .formatted(
                                             manager.name(),
                                             distributed.transaction().id())
-                            + " and a local transaction cannot be prepared. Set distlock.txn.xa.enabled=true in this service."
+                            + " and a local transaction cannot be prepared. Set distlock.txn.services in this service"
+ + " (or distlock.txn.xa.enabled=true for JTA)."
                             + " Alternatively, make the work a TCC participant, or use REQUIRES_NEW if it may commit"
                             + " even when the caller rolls back");
         }
@@ -249,7 +250,8 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                                 + " uses the connection of the first route.")
                         .formatted(name(), Objects.requireNonNullElse(definition.getName(), "a local transaction"));
         String remedy =
-                "To write to several databases, set distlock.txn.xa.enabled=true and use a separate DataSource bean for each."
+                "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true"
+ + " and use a separate DataSource bean for each."
                         + " Use REQUIRES_NEW for reads and for work that may commit independently.";
         if (definition.isReadOnly()
                 || definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_SUPPORTS
@@ -273,7 +275,8 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                                                 distributed.transaction().id(),
                                                 local.name(),
                                                 name())
-                                + " cannot commit as one. Set distlock.txn.xa.enabled=true. Alternatively, make one of them"
+                                + " cannot commit as one. Set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA)."
+ + " Alternatively, make one of them"
                                 + " a TCC participant, keep both in one database, or use REQUIRES_NEW for one"
                                 + " if it may commit without the other");
             }
