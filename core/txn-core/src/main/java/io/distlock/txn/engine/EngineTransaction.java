@@ -503,7 +503,7 @@ final class EngineTransaction implements AdoptingTransaction {
                         + " prepared, and the decision log '%s' is not in its database, so a crash between the two would leave"
                                 .formatted(setup.log().type())
                         + " one without the other. Set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA)"
- + " so that the local work can be prepared."
+                        + " so that the local work can be prepared."
                         + " Alternatively, use the JDBC log in that database, use a TCC participant instead of the"
                         + " local transaction, or end the local transaction before the other work begins");
     }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Finds the lanes that have something to deliver, by sweeping the table again and again. A sweep may miss rows, since the order depends only
@@ -135,7 +135,8 @@ final class LaneFinder {
         }
     }
 
-    private void sweepOne(Destination destination, int slots, Predicate<MessageStore.Sighting> isLoadable) throws Exception {
+    private void sweepOne(Destination destination, int slots, Predicate<MessageStore.Sighting> isLoadable)
+            throws Exception {
         long after = Lane.isIn(destination.cursor, slots) ? destination.cursor : Lane.endOfSlot(destination.cursor);
         List<MessageStore.Sighting> page = store.scan(after, PAGE_SIZE).stream()
                 .filter(row -> row.lane() <= destination.id)

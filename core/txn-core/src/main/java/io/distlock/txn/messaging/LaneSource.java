@@ -1,6 +1,5 @@
 package io.distlock.txn.messaging;
 
-import java.util.function.Predicate;
 import io.distlock.txn.messaging.MessageStore.Row;
 import io.distlock.txn.messaging.MessageStore.State;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -198,8 +198,9 @@ final class LaneSource implements MessageSource {
         late.update(lease.others(), this::isInFlight).forEach(this::want);
         yielded = lease.isStandby() ? ~repairing : 0;
         if (lease.isStandby()) {
-            standbyWarnings.warn("This instance cannot deliver to a destination, and leaves ordered messages to other instances for now."
-                    + " Check that it has every template bean and reaches every broker");
+            standbyWarnings.warn(
+                    "This instance cannot deliver to a destination, and leaves ordered messages to other instances for now."
+                            + " Check that it has every template bean and reaches every broker");
         }
     }
 

@@ -35,7 +35,7 @@ record Roster(List<Member> members) {
                         parts[0].equals(LIVE),
                         Integer.parseUnsignedInt(parts[2], 2),
                         Long.parseLong(parts[3]),
- parts.length > 4 && parts[4].equals(STANDBY)))
+                        parts.length > 4 && parts[4].equals(STANDBY)))
                 .toList());
     }
 

@@ -100,7 +100,8 @@ final class SlotLease {
         // The update can succeed without an answer, so the released slots are given up first.
         term = new Term(kept, before.leaving() & busy, before.untilNanos());
         int owned = kept | lowest(rest.freeSlots() & ~kept, share - Integer.bitCount(kept));
-        Roster renewed = rest.with(new Roster.Member(id, true, owned, stored.nowMillis() + Roster.LEASE.toMillis(), standsBy));
+        Roster renewed =
+                rest.with(new Roster.Member(id, true, owned, stored.nowMillis() + Roster.LEASE.toMillis(), standsBy));
         if (!store.replaceRoster(stored.revision(), renewed.text()) || isLost()) {
             return false;
         }

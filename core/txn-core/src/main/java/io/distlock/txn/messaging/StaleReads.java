@@ -44,8 +44,9 @@ final class StaleReads {
     }
 
     private void warn() {
-        warnings.warn("The database has returned an outdated state of the messages, which can repeat, reorder and delay them. Unless it"
-                + " has just failed over, a proxy sends queries to a replica: name a pool that connects only to the primary in"
-                + " distlock.txn.messages.data-source");
+        warnings.warn(
+                "The database has returned an outdated state of the messages, which can repeat, reorder and delay them. Unless it"
+                        + " has just failed over, a proxy sends queries to a replica: name a pool that connects only to the primary in"
+                        + " distlock.txn.messages.data-source");
     }
 }

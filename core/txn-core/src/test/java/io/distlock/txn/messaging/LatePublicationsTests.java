@@ -21,7 +21,8 @@ class LatePublicationsTests {
         late.tookOver(paused.id(), SLOT, 2);
         deliver(1);
         deliver(2);
-        assertThat(late.update(new Roster(List.of(crashed, paused)), lane -> false)).isEmpty();
+        assertThat(late.update(new Roster(List.of(crashed, paused)), lane -> false))
+                .isEmpty();
 
         assertThat(late.update(new Roster(List.of(crashed)), lane -> false)).containsExactly(LANE);
 

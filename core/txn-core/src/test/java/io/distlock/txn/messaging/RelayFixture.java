@@ -209,7 +209,8 @@ abstract class RelayFixture {
                     new OutboxTable("messages", transactions, TestTimeout.LIMIT),
                     new MessageTable("messages", transactions, TestTimeout.LIMIT),
                     ordered);
-            relay = new MessageRelay("shop@host-1:7", tables, new Broker(missingTemplates), retryInterval, () -> nanos, random);
+            relay = new MessageRelay(
+                    "shop@host-1:7", tables, new Broker(missingTemplates), retryInterval, () -> nanos, random);
             run = relay.start(Runnable::run);
             participant = new MessageParticipant(tables, relay);
             engine = new TransactionEngine(EngineSetup.of(

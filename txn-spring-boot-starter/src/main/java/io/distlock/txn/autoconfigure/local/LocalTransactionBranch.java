@@ -230,7 +230,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                                             manager.name(),
                                             distributed.transaction().id())
                             + " and a local transaction cannot be prepared. Set distlock.txn.services in this service"
- + " (or distlock.txn.xa.enabled=true for JTA)."
+                            + " (or distlock.txn.xa.enabled=true for JTA)."
                             + " Alternatively, make the work a TCC participant, or use REQUIRES_NEW if it may commit"
                             + " even when the caller rolls back");
         }
@@ -249,10 +249,9 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                 ("The routing DataSource of '%s' selects another target for %s, but all local work in a distributed transaction"
                                 + " uses the connection of the first route.")
                         .formatted(name(), Objects.requireNonNullElse(definition.getName(), "a local transaction"));
-        String remedy =
-                "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true"
- + " and use a separate DataSource bean for each."
-                        + " Use REQUIRES_NEW for reads and for work that may commit independently.";
+        String remedy = "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true"
+                + " and use a separate DataSource bean for each."
+                + " Use REQUIRES_NEW for reads and for work that may commit independently.";
         if (definition.isReadOnly()
                 || definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_SUPPORTS
                 || !taking.isEmpty()) {
@@ -276,7 +275,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                                                 local.name(),
                                                 name())
                                 + " cannot commit as one. Set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA)."
- + " Alternatively, make one of them"
+                                + " Alternatively, make one of them"
                                 + " a TCC participant, keep both in one database, or use REQUIRES_NEW for one"
                                 + " if it may commit without the other");
             }

@@ -1,15 +1,14 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import org.springframework.util.ReflectionUtils;
-import java.util.Objects;
-import java.lang.reflect.Field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
+import java.lang.reflect.Field;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +22,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.core.RoutingKafkaTemplate;
 import org.springframework.messaging.Message;
+import org.springframework.util.ReflectionUtils;
 
 /** Kafka, with the converter, interceptors, serializers and settings of the application's templates. Thread-safe. */
 final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.messaging;
 
-import java.util.concurrent.Executor;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import io.distlock.txn.messaging.StoredMessage;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -145,7 +145,8 @@ final class KafkaSender implements AutoCloseable {
         /** A failure to open, such as an unknown host, lasts a while, because a backlog would otherwise create a producer per record. */
         boolean hasEnded() {
             return isClosed.get()
-                    || (producer.isCompletedExceptionally() && System.nanoTime() - failedNanos >= REOPEN_DELAY.toNanos());
+                    || (producer.isCompletedExceptionally()
+                            && System.nanoTime() - failedNanos >= REOPEN_DELAY.toNanos());
         }
 
         void close() {

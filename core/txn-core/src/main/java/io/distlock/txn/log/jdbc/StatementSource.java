@@ -1,8 +1,7 @@
 package io.distlock.txn.log.jdbc;
 
-import io.distlock.jdbc.DatabaseLocation;
-import java.util.concurrent.atomic.AtomicReference;
 import io.distlock.jdbc.AutoCommittedWrite;
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SqlFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -105,7 +105,8 @@ record Statements(
                 AND NOT EXISTS (SELECT 1 FROM %1$sdecision d WHERE d.incarnation = ?)%2$s"""
                         .formatted(prefix, bounds),
                 insert(prefix, sql, Map.of()) + " AND NOT o.fenced" + bounds + commitEnd,
-                insert(qualifiedPrefix, sql, marks) + " AND NOT o.fenced" + dialect.bounds(lockMillis, rideMillis) + commitEnd,
+                insert(qualifiedPrefix, sql, marks) + " AND NOT o.fenced" + dialect.bounds(lockMillis, rideMillis)
+                        + commitEnd,
                 dialect.withCommit(insertOrFail),
                 insert(prefix, sql, Map.of()) + bounds + " " + dialect.lockToKeep() + " " + sql.unlessPresent(),
                 dialect.awaitStandby(prefix, bounds),
