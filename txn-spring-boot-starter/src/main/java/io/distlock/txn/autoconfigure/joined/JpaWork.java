@@ -57,6 +57,14 @@ final class JpaWork {
                 : Optional.empty();
     }
 
+    /**
+     * A context that outlives the transaction, such as that of open-in-view, would write its rolled-back entities again. Spring clears it
+     * only if a local transaction rolls back, and those have usually committed into the branch.
+     */
+    static TransactionSynchronization contextClearing() {
+        return new ContextClearing();
+    }
+
     private static void commit(EntityManager manager) {
         try {
             EntityTransaction local = manager.getTransaction();
@@ -74,6 +82,26 @@ final class JpaWork {
                     ? info.getJpaDialect().translateExceptionIfPossible(cause)
                     : EntityManagerFactoryUtils.convertJpaAccessExceptionIfPossible(cause);
             throw translated != null ? translated : e;
+        }
+    }
+
+    private static final class ContextClearing implements TransactionSynchronization {
+
+        /** Precedes the application's callbacks, which may use the context. */
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (status != STATUS_COMMITTED) {
+                TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .filter(EntityManagerHolder.class::isInstance)
+                        .map(holder -> ((EntityManagerHolder) holder).getEntityManager())
+                        .filter(context -> context.isOpen() && !context.isJoinedToTransaction())
+                        .forEach(EntityManager::clear);
+            }
         }
     }
 

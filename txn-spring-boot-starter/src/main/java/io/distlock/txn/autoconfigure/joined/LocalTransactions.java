@@ -136,6 +136,9 @@ final class LocalTransactions {
         distributedNames.add(TransactionSynchronizationManager.getCurrentTransactionName());
         if (!(transaction instanceof IncomingCall)) {
             TransactionSynchronizationManager.registerSynchronization(new UnknownPoolCheck());
+            if (HAS_JPA && status.isNewTransaction()) {
+                TransactionSynchronizationManager.registerSynchronization(JpaWork.contextClearing());
+            }
         }
     }
 
