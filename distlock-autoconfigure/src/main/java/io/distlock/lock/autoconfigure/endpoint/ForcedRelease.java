@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
 /**
  * A lock was released by force, or should have been.
  *
@@ -7,4 +9,5 @@ package io.distlock.lock.autoconfigure.endpoint;
  * @param outcome {@code released}; {@code not-held} if the lock has another token by now; {@code unknown} if the store did
  *     not answer
  */
-record ForcedRelease(String store, String name, String key, long token, String reason, String outcome) {}
+record ForcedRelease(String store, String name, String key, long token, String reason, String outcome)
+        implements OperationResponseBody {}

@@ -167,7 +167,8 @@ record LockReport(
             @Nullable Duration leaseLeft,
             long holders,
             long waiters,
-            @Nullable String readOnly) {
+            @Nullable String readOnly)
+            implements OperationResponseBody {
 
         static Lock of(String store, String process, LocalLock lock) {
             Optional<LocalLock.Holder> holder = lock.holder();

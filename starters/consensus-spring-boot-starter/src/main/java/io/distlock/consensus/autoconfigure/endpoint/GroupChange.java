@@ -2,6 +2,7 @@ package io.distlock.consensus.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
  * What was done to the group, or should have been.
@@ -18,4 +19,5 @@ record GroupChange(
         String reason,
         String outcome,
         @Nullable Long epoch,
-        @Nullable String problem) {}
+        @Nullable String problem)
+        implements OperationResponseBody {}
