@@ -20,6 +20,7 @@ import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.redis.DistlockRedisAutoConfiguration;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ class LocksIT {
                 "server.port=" + http.port(),
                 "distlock.txn.enabled=false",
                 "distlock.store=redis",
+                "spring.jackson.property-naming-strategy=SNAKE_CASE",
                 "spring.data.redis.url=" + redis.uri(),
                 "spring.datasource.url=" + resources.add(PostgresServer.start()).jdbcUrl(),
                 "distlock.zookeeper.connect-string="
@@ -97,7 +99,7 @@ class LocksIT {
                     .failsWithin(TestTimeout.LIMIT)
                     .withThrowableThat()
                     .withCauseInstanceOf(LockNotAcquiredException.class);
-            assertThat(http.getLater(lock).join().statusCode()).isEqualTo(200);
+            assertThat(http.getLater(lock).join().body()).contains("\"lastToken\"");
         });
 
         Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThatNoException()
@@ -135,6 +137,14 @@ class LocksIT {
                 .extracting(meter -> meter.getId().getName())
                 .contains("distlock.acquire", "distlock.held")
                 .anyMatch(name -> name.startsWith("distlock.consensus."));
+    }
+
+    @Test
+    void storeUsesTheCircuitBreakersOfTheApplication() {
+        work.redis("guarded", () -> {});
+
+        assertThat(context.getBean(CircuitBreakerRegistry.class).find("distlock-redis"))
+                .isPresent();
     }
 
     @Test

@@ -14,7 +14,10 @@ import org.springframework.context.annotation.Bean;
 /** Auto-configuration of retries {@code distlock-<store>} and {@code distlock-optimistic-<name>} from the registry of the application. */
 @AutoConfiguration(
         after = DistlockAutoConfiguration.class,
-        afterName = "io.github.resilience4j.springboot.retry.autoconfigure.RetryAutoConfiguration")
+        afterName = {
+            "io.github.resilience4j.springboot.retry.autoconfigure.RetryAutoConfiguration",
+            "io.github.resilience4j.springboot3.retry.autoconfigure.RetryAutoConfiguration"
+        })
 @ConditionalOnClass(RetryRegistry.class)
 @ConditionalOnBean({LockEngines.class, RetryRegistry.class})
 public final class DistlockRetryAutoConfiguration {

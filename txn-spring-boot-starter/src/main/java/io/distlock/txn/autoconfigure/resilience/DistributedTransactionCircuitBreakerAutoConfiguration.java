@@ -12,7 +12,10 @@ import org.springframework.context.annotation.Bean;
 /** Auto-configuration of circuit breakers {@code distlock-txn-<log>} from the registry of the application. */
 @AutoConfiguration(
         after = DistributedTransactionAutoConfiguration.class,
-        afterName = "io.github.resilience4j.springboot.circuitbreaker.autoconfigure.CircuitBreakerAutoConfiguration")
+        afterName = {
+            "io.github.resilience4j.springboot.circuitbreaker.autoconfigure.CircuitBreakerAutoConfiguration",
+            "io.github.resilience4j.springboot3.circuitbreaker.autoconfigure.CircuitBreakerAutoConfiguration"
+        })
 @ConditionalOnClass(CircuitBreakerRegistry.class)
 @ConditionalOnBean({TransactionEngines.class, CircuitBreakerRegistry.class})
 public final class DistributedTransactionCircuitBreakerAutoConfiguration {

@@ -13,7 +13,10 @@ import org.springframework.core.annotation.Order;
 /** Auto-configuration of bulkheads {@code distlock-txn-http-<target>} from the registry of the application. */
 @AutoConfiguration(
         after = HttpBranchAutoConfiguration.class,
-        afterName = "io.github.resilience4j.springboot.bulkhead.autoconfigure.BulkheadAutoConfiguration")
+        afterName = {
+            "io.github.resilience4j.springboot.bulkhead.autoconfigure.BulkheadAutoConfiguration",
+            "io.github.resilience4j.springboot3.bulkhead.autoconfigure.BulkheadAutoConfiguration"
+        })
 @ConditionalOnClass(BulkheadRegistry.class)
 @ConditionalOnBean({BranchCaller.class, BulkheadRegistry.class})
 public final class HttpBranchBulkheadAutoConfiguration {
