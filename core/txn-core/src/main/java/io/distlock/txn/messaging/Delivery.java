@@ -20,8 +20,12 @@ record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier i
      *
      * @param delivered the number of leading messages that the broker has acknowledged
      * @param error why the next message failed; null if there is none, or the attempt was only interrupted
+     * @param isRejected whether the error lies in the message or its destination, rather than in this instance
      */
-    record Result(int delivered, @Nullable String error) {}
+    record Result(int delivered, @Nullable String error, boolean isRejected) {
+
+        static final Result NONE = new Result(0, null, false);
+    }
 
     static String describe(StoredMessage message, String instance, Throwable failure) {
         return "Message %s for '%s' on %s: %s"

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes the outage of a destination from the failure of single messages, by this instance's results. A destination is down if a
- * message fails and none was delivered in the preceding retry interval. Confined to the relay's thread.
+ * message fails and none was delivered in the preceding retry interval, and unreachable if the broker has not rejected that message.
+ * Confined to the relay's thread.
  */
 final class DestinationHealth {
 
@@ -19,6 +20,10 @@ final class DestinationHealth {
     private final LongSupplier nanoTime;
     private final long retryIntervalNanos;
     private final long backoffMaxNanos;
+
+    /** Long enough for another instance to retry every message. */
+    private final long memoryNanos;
+
     private final Map<Long, Status> destinations = new HashMap<>();
 
     private static final class Status {
@@ -26,8 +31,10 @@ final class DestinationHealth {
         /** The lanes that have failed after the recovery, and therefore keep their backoff. */
         private final Set<Long> failedLanes = new HashSet<>();
 
+        private long usedNanos;
+        private boolean isDown;
         private @Nullable Long deliveredNanos;
-        private @Nullable Long downNanos;
+        private @Nullable Long unreachableNanos;
         private @Nullable Long recoveredNanos;
     }
 
@@ -36,31 +43,21 @@ final class DestinationHealth {
         this.retryIntervalNanos = retryInterval.toNanos();
         this.backoffMaxNanos =
                 MessageSource.backoff(retryInterval, Integer.MAX_VALUE).toNanos();
+        this.memoryNanos = 2 * backoffMaxNanos;
     }
 
-    /** Returns whether this ends an outage. The first delivery does, because another process may have seen one. */
-    boolean delivered(long lane) {
-        Status status = statusOf(lane);
-        boolean recovers = status.deliveredNanos == null || status.downNanos != null;
-        status.deliveredNanos = nanoTime.getAsLong();
-        if (recovers) {
-            status.downNanos = null;
-            status.recoveredNanos = status.deliveredNanos;
-            status.failedLanes.clear();
+    void record(long lane, Delivery.Result result) {
+        if (result.delivered() > 0) {
+            delivered(statusOf(lane));
         }
-        return recovers;
+        if (result.error() != null) {
+            failed(statusOf(lane), lane, result.isRejected());
+        }
     }
 
-    void failed(long lane) {
-        Status status = statusOf(lane);
-        if (!isWithin(status.deliveredNanos, retryIntervalNanos)) {
-            status.downNanos = nanoTime.getAsLong();
-            status.recoveredNanos = null;
-        } else if (status.failedLanes.size() < FAILED_LANES_MAX) {
-            status.failedLanes.add(lane);
-        } else {
-            status.recoveredNanos = null;
-        }
+    /** Destinations can be generated, as reply queues are. */
+    void forgetIdle() {
+        destinations.values().removeIf(status -> !isWithin(status.usedNanos, memoryNanos));
     }
 
     /** Whether a lane's backoff dates from an outage that has ended, so that it need not be awaited. */
@@ -69,18 +66,36 @@ final class DestinationHealth {
         return status != null && isWithin(status.recoveredNanos, backoffMaxNanos) && !status.failedLanes.contains(lane);
     }
 
-    boolean isDown(long lane) {
+    boolean isUnreachable(long lane) {
         Status status = destinations.get(Lane.endOfDestination(lane));
-        return status != null && isDown(status);
+        return status != null && isWithin(status.unreachableNanos, memoryNanos);
     }
 
-    boolean isAnyDown() {
-        return destinations.values().stream().anyMatch(this::isDown);
+    boolean isAnyUnreachable() {
+        return destinations.values().stream().anyMatch(status -> isWithin(status.unreachableNanos, memoryNanos));
     }
 
-    /** Without further attempts, an outage is remembered until another instance has had time to retry every message. */
-    private boolean isDown(Status status) {
-        return isWithin(status.downNanos, 2 * backoffMaxNanos);
+    /** The first delivery counts as a recovery too, because another process may have seen an outage. */
+    private static void delivered(Status status) {
+        if (status.deliveredNanos == null || status.isDown) {
+            status.recoveredNanos = status.usedNanos;
+            status.failedLanes.clear();
+        }
+        status.deliveredNanos = status.usedNanos;
+        status.isDown = false;
+        status.unreachableNanos = null;
+    }
+
+    private void failed(Status status, long lane, boolean isRejected) {
+        if (!isWithin(status.deliveredNanos, retryIntervalNanos)) {
+            status.isDown = true;
+            status.unreachableNanos = isRejected ? null : status.usedNanos;
+            status.recoveredNanos = null;
+        } else if (status.failedLanes.size() < FAILED_LANES_MAX) {
+            status.failedLanes.add(lane);
+        } else {
+            status.recoveredNanos = null;
+        }
     }
 
     private boolean isWithin(@Nullable Long sinceNanos, long nanos) {
@@ -88,6 +103,8 @@ final class DestinationHealth {
     }
 
     private Status statusOf(long lane) {
-        return destinations.computeIfAbsent(Lane.endOfDestination(lane), unused -> new Status());
+        Status status = destinations.computeIfAbsent(Lane.endOfDestination(lane), unused -> new Status());
+        status.usedNanos = nanoTime.getAsLong();
+        return status;
     }
 }

@@ -219,6 +219,7 @@ final class Dispatcher {
         if (!(failure instanceof CancellationException)) {
             StoredMessage message = entry.message();
             progress.error = Delivery.describe(message, instance, failure);
+            progress.isRejected = sender.isRejection(failure);
             warnings.warn(
                     "Message %s for '%s' has committed but is not delivered; it is retried, and listed by the endpoint 'transactions'"
                             .formatted(message.id(), Printable.of(message.address())),
@@ -237,7 +238,8 @@ final class Dispatcher {
         if (progress.inFlight == 0 && (progress.isStopped || progress.started == progress.keys.length)) {
             progress.delivery
                     .onEnd()
-                    .accept(new Delivery.Result(Math.min(progress.started, progress.firstFailed), progress.error));
+                    .accept(new Delivery.Result(
+                            Math.min(progress.started, progress.firstFailed), progress.error, progress.isRejected));
         }
     }
 
@@ -286,6 +288,7 @@ final class Dispatcher {
         private int inFlight;
         private int firstFailed = Integer.MAX_VALUE;
         private @Nullable String error;
+        private boolean isRejected;
         private boolean isStopped;
 
         Progress(Delivery delivery, long number, long reservedUntilNanos) {

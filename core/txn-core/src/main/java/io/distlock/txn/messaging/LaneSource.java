@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * visible without it. Ids do not become visible in order, however, so no position is remembered: the owner of a lane reads it from its
  * first row in one statement, and reads it again only after the delivered rows are deleted.
  *
- * <p>A destination can be down for this instance alone, which may lack its template or a route to its broker. The instance then leaves its
+ * <p>A destination can be unreachable for this instance alone, which may lack its template or a route to its broker. The instance then leaves its
  * slots to the others for a while. The last active one keeps trying, so that they take turns.
  *
  * <p>Confined to the relay's thread, except where stated.
@@ -81,7 +81,7 @@ final class LaneSource implements MessageSource {
     private volatile boolean isLingering;
     private int known;
 
-    /** The slots in which destinations that are down are left to the next owner. */
+    /** The slots in which unreachable destinations are left to the next owner. */
     private int yielded;
 
     private int lastLoadSize;
@@ -96,7 +96,7 @@ final class LaneSource implements MessageSource {
         private final long lane;
         private final List<Row> rows = new ArrayList<>();
         private long weight = Window.OVERHEAD;
-        private Delivery.Result result = new Delivery.Result(0, null);
+        private Delivery.Result result = Delivery.Result.NONE;
         private boolean hasEnded;
         private boolean hasMore;
         private boolean needsRest;
@@ -190,16 +190,21 @@ final class LaneSource implements MessageSource {
         int inUse = slotsWith(batch -> !batch.hasEnded || batch.result.delivered() > 0);
         int slow = slotsWith(batch -> !batch.hasEnded && now - batch.startedNanos > SLOW.toNanos());
         int repairing = late.slots();
-        if (!lease.renew(inUse, slow | repairing, health.isAnyDown())) {
+        boolean wasStandby = lease.isStandby();
+        health.forgetIdle();
+        if (!lease.renew(inUse, slow | repairing, health.isAnyUnreachable())) {
             renewalNanos = nanoTime.getAsLong() + random.nextLong(RENEWAL_RETRY_MAX.toNanos());
             return;
         }
         renewalNanos = nanoTime.getAsLong() + (lease.isBalanced() ? RENEWAL_INTERVAL : HANDOVER_INTERVAL).toNanos();
         late.update(lease.others(), this::isInFlight).forEach(this::want);
         yielded = lease.isStandby() ? ~repairing : 0;
-        if (lease.isStandby()) {
+        if (lease.isStandby() && !wasStandby) {
+            if (slow != 0) {
+                relay.sender().abort(); // their slots could neither move nor deliver to that destination
+            }
             standbyWarnings.warn(
-                    "This instance cannot deliver to a destination, and leaves ordered messages to other instances for now."
+                    "This instance cannot reach a destination, and leaves ordered messages to other instances for now."
                             + " Check that it has every template bean and reaches every broker");
         }
     }
@@ -220,7 +225,7 @@ final class LaneSource implements MessageSource {
     }
 
     private boolean isYielded(long lane) {
-        return Lane.isIn(lane, yielded) && health.isDown(lane);
+        return Lane.isIn(lane, yielded) && health.isUnreachable(lane);
     }
 
     /** Must succeed before anything of a new slot is loaded. */
@@ -317,7 +322,9 @@ final class LaneSource implements MessageSource {
         }
         int limit = (int) Math.min(LaneFinder.PAGE_SIZE, room / Window.OVERHEAD + 1);
         List<Row> rows = store.rows(round, limit);
-        staleReads.loaded(rows);
+        if (!lease.isLost()) {
+            staleReads.loaded(rows);
+        }
         Map<Long, Batch> batches = new LinkedHashMap<>();
         Map<Long, State> blocked = new HashMap<>();
         int used = 0;
@@ -376,7 +383,7 @@ final class LaneSource implements MessageSource {
             }
         }
         if (messages.isEmpty()) {
-            end(batch, new Delivery.Result(0, error), true);
+            end(batch, new Delivery.Result(0, error, true), true);
             return;
         }
         batch.rows.forEach(late::loaded);
@@ -395,17 +402,17 @@ final class LaneSource implements MessageSource {
             batch.hasMore = true;
             occupy(batch);
             dispatch(batch, List.of(last.get()), true, result -> {
+                health.record(lane, result);
                 if (result.delivered() == 0) {
                     repeatFailed(lane, last.get());
                 }
-                end(batch, new Delivery.Result(0, null), result.delivered() == 0);
+                end(batch, Delivery.Result.NONE, result.delivered() == 0);
             });
         }
         return last.isPresent();
     }
 
     private void repeatFailed(long lane, StoredMessage message) {
-        health.failed(lane);
         if (!late.repeatFailed(lane, nanoTime.getAsLong(), lease.isStandby())) {
             abandonWarnings.warn(
                     ("Message %s cannot be repeated, and its key is left to another instance. If an instance was paused recently,"
@@ -428,12 +435,7 @@ final class LaneSource implements MessageSource {
         batch.result = result;
         batch.needsRest = needsRest;
         batch.hasEnded = true;
-        if (result.delivered() > 0 && health.delivered(batch.lane)) {
-            finder.sweepNow();
-        }
-        if (result.error() != null) {
-            health.failed(batch.lane);
-        }
+        health.record(batch.lane, result);
         long now = nanoTime.getAsLong();
         if (batch.hasMore || ended.size() >= LaneFinder.PAGE_SIZE) {
             flushNanos = now;
@@ -474,7 +476,7 @@ final class LaneSource implements MessageSource {
         window.remove(Lane.endOfDestination(batch.lane), batch.weight - Window.OVERHEAD);
         batch.weight = Window.OVERHEAD;
         batch.rows.clear();
-        batch.result = new Delivery.Result(0, null);
+        batch.result = Delivery.Result.NONE;
         batch.restUntilNanos = nanoTime.getAsLong() + REST.toNanos();
         resting.add(batch);
     }

@@ -15,6 +15,11 @@ public interface MessageSender {
         return Optional.empty();
     }
 
+    /** Whether a failure is the broker's verdict on a message or its destination, which another instance would get too. */
+    default boolean isRejection(Throwable failure) {
+        return false;
+    }
+
     /** Ends all publications as soon as possible, because another instance may take their messages over. */
     default void abort() {}
 

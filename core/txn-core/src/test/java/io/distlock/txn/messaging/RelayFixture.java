@@ -143,6 +143,7 @@ abstract class RelayFixture {
     private final class Broker implements MessageSender {
 
         private final Set<String> missingTemplates;
+        private final List<CompletableFuture<Void>> silent = new ArrayList<>();
 
         Broker(Set<String> missingTemplates) {
             this.missingTemplates = missingTemplates;
@@ -154,12 +155,23 @@ abstract class RelayFixture {
         }
 
         @Override
+        public boolean isRejection(Throwable failure) {
+            return "rejected".equals(failure.getMessage());
+        }
+
+        @Override
+        public void abort() {
+            silent.forEach(result -> result.cancel(false));
+        }
+
+        @Override
         public Optional<Publication> start(StoredMessage message) {
             if (missingTemplates.contains(message.template())) {
                 throw new IllegalStateException("No template " + message.template());
             }
             if (message.template().equals(silentTemplate)) {
                 CompletableFuture<Void> never = new CompletableFuture<>();
+                silent.add(never);
                 return Optional.of(() -> never);
             }
             String value = message.fields().get("value");

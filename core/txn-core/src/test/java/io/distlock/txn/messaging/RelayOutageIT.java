@@ -71,6 +71,38 @@ class RelayOutageIT extends RelayFixture {
     }
 
     @Test
+    void standbyHandsOverTheSlotsOfUnansweredMessages() throws Exception {
+        Instance one = new Instance(true);
+        silentTemplate = "billing";
+        one.commitThrough("billing", INVOICES);
+        one.work();
+        silentTemplate = "";
+        Instance other = new Instance(true);
+        work(other, one);
+
+        one.missingTemplates.add("billing");
+        one.commitThrough("billing", values("failing", 20));
+        work(one, other);
+        work(one, other);
+
+        assertThat(published).containsAll(INVOICES);
+    }
+
+    @Test
+    void rejectedMessagesMoveNoSlot() throws Exception {
+        Instance one = new Instance(true);
+        Instance other = new Instance(true);
+        work(one, other);
+        rejected.addAll(INVOICES);
+
+        one.commitThrough("billing", INVOICES);
+        work(one, other);
+
+        assertThat(count("distlock_txn_message WHERE attempts > 0")).isEqualTo(INVOICES.size());
+        assertThat(count("distlock_txn_relay WHERE members LIKE '%standby%'")).isZero();
+    }
+
+    @Test
     void firstDeliveryAfterAnOutageEndsTheBackoffOfAllKeys() throws Exception {
         Instance one = new Instance(true);
         one.missingTemplates.add("billing");

@@ -14,6 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -77,6 +83,17 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     @Override
     public Optional<Publication> start(StoredMessage message) {
         return Optional.of(senderOf(message).start(message));
+    }
+
+    /** An unknown topic is the cause of a timeout. Permissions can differ between instances. */
+    @Override
+    public boolean isRejection(Throwable failure) {
+        return failure instanceof RecordTooLargeException
+                || failure instanceof RecordBatchTooLargeException
+                || failure instanceof InvalidRecordException
+                || failure instanceof InvalidTimestampException
+                || failure instanceof InvalidTopicException
+                || failure.getCause() instanceof UnknownTopicOrPartitionException;
     }
 
     @Override

@@ -42,6 +42,7 @@ final class KafkaSender implements AutoCloseable {
 
     private static final long PAUSE_MIN_MILLIS = 5;
     private static final long PAUSE_MAX_MILLIS = 500;
+    private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(1);
 
     private final ProducerFactory<?, ?> original;
@@ -131,14 +132,23 @@ final class KafkaSender implements AutoCloseable {
         }
 
         void open(Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
+            CompletableFuture.delayedExecutor(OPEN_TIMEOUT.toSeconds(), TimeUnit.SECONDS, Runnable::run)
+                    .execute(() -> fail(new TimeoutException(
+                            "The producer has not started within %d s".formatted(OPEN_TIMEOUT.toSeconds()))));
             try {
                 Producer<byte[], byte[]> opened = producers.apply(forDelivery(source));
                 if (!producer.complete(opened)) {
                     opened.close(Duration.ZERO);
                 }
             } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        }
+
+        private void fail(Throwable failure) {
+            if (!producer.isDone()) {
                 failedNanos = System.nanoTime();
-                producer.completeExceptionally(e);
+                producer.completeExceptionally(failure);
             }
         }
 
@@ -177,7 +187,13 @@ final class KafkaSender implements AutoCloseable {
         }
 
         Attempt start() {
-            send(0);
+            var unused = session.producer.whenComplete((producer, failure) -> {
+                if (failure == null) {
+                    send(producer, 0);
+                } else {
+                    failed(failure);
+                }
+            });
             return this;
         }
 
@@ -212,16 +228,6 @@ final class KafkaSender implements AutoCloseable {
             return Optional.of(new Attempt(session, next).start());
         }
 
-        private void send(long waitedMillis) {
-            if (!session.producer.isDone()) {
-                refused(new TimeoutException("The producer has not started after 0 ms"), waitedMillis);
-            } else if (session.producer.isCompletedExceptionally()) {
-                var unused = session.producer.whenComplete((none, failure) -> failed(failure));
-            } else {
-                send(Waits.join(session.producer), waitedMillis);
-            }
-        }
-
         private void send(Producer<byte[], byte[]> producer, long waitedMillis) {
             Thread caller = Thread.currentThread();
             AtomicBoolean isRefused = new AtomicBoolean();
@@ -233,7 +239,7 @@ final class KafkaSender implements AutoCloseable {
                         failed(failure);
                     } else { // the producer has not taken the record
                         isRefused.set(true);
-                        refused(failure, waitedMillis);
+                        refused(producer, failure, waitedMillis);
                     }
                 });
             } catch (RuntimeException e) { // the producer is closed, or has had a fatal error
@@ -252,7 +258,7 @@ final class KafkaSender implements AutoCloseable {
          * A producer that must not block reports a missing permission or an invalid topic as the cause of a timeout. That cause counts
          * only after a pause, because at first it is the broker's answer to an earlier attempt.
          */
-        private void refused(Exception failure, long waitedMillis) {
+        private void refused(Producer<byte[], byte[]> producer, Exception failure, long waitedMillis) {
             Throwable cause = failure.getCause();
             if (!(failure instanceof TimeoutException)) {
                 failed(failure);
@@ -266,7 +272,7 @@ final class KafkaSender implements AutoCloseable {
             } else {
                 long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
                 CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> send(waitedMillis + pause));
+                        .execute(() -> send(producer, waitedMillis + pause));
             }
         }
 

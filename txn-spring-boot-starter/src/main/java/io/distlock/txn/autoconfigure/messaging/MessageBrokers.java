@@ -46,6 +46,11 @@ final class MessageBrokers implements MessageSender {
     }
 
     @Override
+    public boolean isRejection(Throwable failure) {
+        return brokers.stream().anyMatch(broker -> broker.isRejection(failure));
+    }
+
+    @Override
     public void abort() {
         brokers.forEach(MessageSender::abort);
     }

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.ShutdownSignalException;
 import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.StoredMessage;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.amqp.AmqpException;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageBuilder;
 import org.springframework.amqp.core.MessagePostProcessor;
@@ -106,8 +106,9 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
             return;
         }
         if (!DelayedExchange.mayDelay(exchange, properties)) {
-            throw new AmqpException("The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
-                    .formatted(Printable.of(exchange), Printable.of(routingKey)));
+            throw new RabbitRejectionException(
+                    "The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
+                            .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
         if (warnedExchanges.add(message.template() + "/" + exchange)) {
             logger.warn(
@@ -116,6 +117,16 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                                     + " withMandatory(false). Otherwise they are lost: bind a queue, or remove the header")
                             .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
+    }
+
+    /** The broker closes the channel for a missing exchange or an oversized message. Permissions can differ between instances. */
+    @Override
+    public boolean isRejection(Throwable failure) {
+        return failure instanceof RabbitRejectionException
+                || (failure instanceof ShutdownSignalException signal
+                        && signal.getReason() instanceof AMQP.Channel.Close close
+                        && (close.getReplyCode() == AMQP.NOT_FOUND
+                                || close.getReplyCode() == AMQP.PRECONDITION_FAILED));
     }
 
     @Override

@@ -46,7 +46,8 @@ final class RabbitSender implements AutoCloseable {
             ReturnListener listener = channel.addReturnListener(unroutable -> returned.set(true));
             channel.basicPublish(exchange, routingKey, mandatory, properties, body);
             if (!channel.waitForConfirms(CONFIRM_TIMEOUT.toMillis())) {
-                throw new AmqpException("RabbitMQ has rejected the message, for example because a queue is full");
+                throw new RabbitRejectionException(
+                        "RabbitMQ has rejected the message, for example because a queue is full");
             }
             channel.removeReturnListener(listener);
             reusable = true;

@@ -72,17 +72,18 @@ class KafkaSenderTests {
     }
 
     @Test
-    void producerThatStartsSlowlyBlocksNobodyAndServesTheRetry() {
+    void recordWaitsForAProducerThatStartsSlowlyAndItsCallerDoesNot() {
         List<Runnable> openings = new ArrayList<>();
         KafkaSender sender =
                 sender(() -> new StubProducer(callback -> callback.onCompletion(null, null)), openings::add);
 
-        assertThat(sender.start(MESSAGE).result())
-                .failsWithin(TestTimeout.LIMIT)
-                .withThrowableThat()
-                .withMessageContaining("The producer has not started");
+        Publication first = sender.start(MESSAGE);
+        assertThat(first.result()).isNotDone();
+        assertThat(first.follow(MESSAGE)).isEmpty();
+
         openings.remove(0).run();
 
+        assertThat(first.result()).isCompleted();
         assertThat(sender.start(MESSAGE).result()).isCompleted();
         assertThat(openings).isEmpty();
     }
