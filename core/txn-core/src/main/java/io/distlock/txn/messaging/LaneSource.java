@@ -192,7 +192,7 @@ final class LaneSource implements MessageSource {
         int repairing = late.slots();
         boolean wasStandby = lease.isStandby();
         health.forgetIdle();
-        if (!lease.renew(inUse, slow | repairing, health.isAnyUnreachable())) {
+        if (!lease.renew(inUse, slow | repairing, slow, health.isAnyUnreachable())) {
             renewalNanos = nanoTime.getAsLong() + random.nextLong(RENEWAL_RETRY_MAX.toNanos());
             return;
         }

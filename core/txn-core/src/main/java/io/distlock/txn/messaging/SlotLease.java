@@ -76,10 +76,11 @@ final class SlotLease {
      *
      * @param busy the slots that have messages in flight or results to record
      * @param pinned the slots that must stay with this instance
+     * @param unanswered the slots whose messages the caller aborts if standby begins
      * @param prefersStandby whether to give up all slots, unless no other member would take them
      * @return false if another instance has changed the roster meanwhile, or the lease is lost
      */
-    boolean renew(int busy, int pinned, boolean prefersStandby) throws Exception {
+    boolean renew(int busy, int pinned, int unanswered, boolean prefersStandby) throws Exception {
         long started = nanoTime.getAsLong();
         MessageStore.StoredRoster stored = store.roster();
         staleReads.readRoster(stored.revision());
@@ -94,6 +95,11 @@ final class SlotLease {
         }
         Roster rest = roster.without(id).without(formerId);
         boolean standsBy = prefersStandby && rest.activeCount() > 0;
+        boolean beginsStandby = standsBy && !isStandby;
+        if (beginsStandby && unanswered != 0) {
+            // Aborted messages can still be on their way, so the next owner must expect late publications.
+            rest = rest.with(new Roster.Member(newId(), false, unanswered, stored.nowMillis(), true));
+        }
         int share = share(standsBy, rest.activeCount() + 1);
         int released = before.leaving() & ~busy;
         int kept = before.owned() & ~released;
@@ -107,7 +113,7 @@ final class SlotLease {
         }
         staleReads.wroteRoster(stored.revision() + 1);
         // Standby is announced one renewal ahead, so that the others are already polling when the slots become free.
-        int surplus = standsBy && !isStandby ? 0 : Integer.bitCount(owned) - share;
+        int surplus = beginsStandby ? 0 : Integer.bitCount(owned) - share;
         others = rest;
         isStandby = standsBy;
         term = new Term(owned, lowest(owned & ~pinned, surplus), started + VALIDITY.toNanos());

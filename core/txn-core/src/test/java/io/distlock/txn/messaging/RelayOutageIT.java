@@ -86,6 +86,9 @@ class RelayOutageIT extends RelayFixture {
         work(one, other);
 
         assertThat(published).containsAll(INVOICES);
+        assertThat(Roster.parse(other.tables.messages().roster().text()).lost())
+                .as("an owner whose messages may arrive late")
+                .isNotEmpty();
     }
 
     @Test

@@ -99,7 +99,8 @@ final class JpaWork {
                 TransactionSynchronizationManager.getResourceMap().values().stream()
                         .filter(EntityManagerHolder.class::isInstance)
                         .map(holder -> ((EntityManagerHolder) holder).getEntityManager())
-                        .filter(context -> context.isOpen() && !context.isJoinedToTransaction())
+                        .filter(context ->
+                                context.isOpen() && !context.getTransaction().isActive())
                         .forEach(EntityManager::clear);
             }
         }

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.kafka.core.ProducerFactory;
@@ -242,7 +243,7 @@ final class KafkaSender implements AutoCloseable {
                         refused(producer, failure, waitedMillis);
                     }
                 });
-            } catch (RuntimeException e) { // the producer is closed, or has had a fatal error
+            } catch (RuntimeException | Error e) { // the producer is closed, or has had a fatal error
                 failed(e);
                 session.close();
                 return;
@@ -268,11 +269,26 @@ final class KafkaSender implements AutoCloseable {
                 failed(error);
             } else if (waitedMillis >= session.waitMillis) {
                 String text = String.valueOf(failure.getMessage()).replaceFirst("\\b0 ms", waitedMillis + " ms");
-                failed(cause == null ? new TimeoutException(text) : new TimeoutException(text, cause));
+                failed(new TimeoutException(
+                        text,
+                        cause == null && lacksPartition(producer)
+                                ? new UnknownTopicOrPartitionException(text)
+                                : cause));
             } else {
                 long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
                 CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)
                         .execute(() -> send(producer, waitedMillis + pause));
+            }
+        }
+
+        /** The producer reports a partition that does not exist as it reports an unreachable broker. */
+        private boolean lacksPartition(Producer<byte[], byte[]> producer) {
+            try {
+                return record.partition() != null
+                        && record.partition()
+                                >= producer.partitionsFor(record.topic()).size();
+            } catch (RuntimeException noMetadata) {
+                return false;
             }
         }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class MessageBrokers implements MessageSender {
 
     private static final String REMEDY =
-            "Add spring-boot-starter-kafka for Kafka, or spring-boot-starter-rabbitmq (spring-boot-starter-amqp before Spring Boot 4.2) for RabbitMQ.";
+            "Add spring-boot-starter-kafka (spring-kafka on Spring Boot 3.5) for Kafka, or spring-boot-starter-rabbitmq (spring-boot-starter-amqp before Spring Boot 4.2) for RabbitMQ.";
 
     private final List<MessageBroker<?>> brokers;
 

@@ -40,7 +40,11 @@ final class RetryAnnotations {
         }
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             if (TccAnnotations.isTry(type, method) && hasOther(type, method)) {
-                warn(type, method, "Use @" + SPRING + ", which gives each attempt a local transaction of its own");
+                warn(
+                        type,
+                        method,
+                        "Use @" + SPRING
+                                + " (Spring Boot 4), which gives each attempt a local transaction of its own, or retry in the caller");
             } else if (isPhaseTwo(method) && isRetried(type, method)) {
                 warn(type, method, "Annotate only the @Try method; a failed confirm or cancel is retried anyway");
             }

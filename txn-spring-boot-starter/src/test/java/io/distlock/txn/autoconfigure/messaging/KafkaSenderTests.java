@@ -118,6 +118,28 @@ class KafkaSenderTests {
                 .withCauseInstanceOf(KafkaException.class);
     }
 
+    @Test
+    void missingPartitionIsTheCauseOfItsTimeout() {
+        StubProducer producer =
+                new StubProducer(callback -> callback.onCompletion(null, new TimeoutException("Not present")));
+        StoredMessage message =
+                new StoredMessage("1", "kafka", "template", "orders", Map.of(StoredMessage.PARTITION, "99"));
+
+        assertThat(sender(() -> producer, Runnable::run).start(message).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withRootCauseInstanceOf(UnknownTopicOrPartitionException.class);
+    }
+
+    @Test
+    void errorOfTheProducerFailsTheRecord() {
+        StubProducer producer = new StubProducer(callback -> {
+            throw new InternalError("No memory for a batch");
+        });
+
+        assertThat(start(producer).result()).isCompletedExceptionally();
+    }
+
     private static Publication refusedBecauseOf(Exception cause) {
         return start(new StubProducer(callback ->
                 callback.onCompletion(null, new TimeoutException("Topic not present in metadata after 0 ms", cause))));
