@@ -15,7 +15,6 @@ record Roster(List<Member> members) {
 
     private static final String LIVE = "live";
     private static final String LOST = "lost";
-    private static final String ACTIVE = "active";
     private static final String STANDBY = "standby";
 
     /**
@@ -46,13 +45,13 @@ record Roster(List<Member> members) {
 
     String text() {
         return members.stream()
-                .map(member -> "%s %s %s %s %s\n"
+                .map(member -> "%s %s %s %s%s\n"
                         .formatted(
                                 member.isLive() ? LIVE : LOST,
                                 member.id(),
                                 Integer.toBinaryString(member.slots()),
                                 member.untilMillis(),
-                                member.isStandby() ? STANDBY : ACTIVE))
+                                member.isStandby() ? " " + STANDBY : ""))
                 .collect(Collectors.joining());
     }
 

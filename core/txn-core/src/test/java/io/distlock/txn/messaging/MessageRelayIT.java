@@ -342,7 +342,7 @@ class MessageRelayIT extends RelayFixture {
         assertThat(published.size()).isBetween(1, 25);
 
         MessageStore.StoredRoster roster = other.tables.messages().roster();
-        String expired = roster.text().replaceFirst("[0-9]+ active", (roster.nowMillis() - 1) + " active");
+        String expired = roster.text().replaceFirst("[0-9]+\n", (roster.nowMillis() - 1) + "\n");
         assertThat(other.tables.messages().replaceRoster(roster.revision(), expired))
                 .isTrue();
         other.work();
