@@ -304,12 +304,12 @@ class ClientSettingsTests {
 
         @Bean
         ClientHttpRequestFactoryBuilder<?> requestFactories(ProxySelector proxy) {
-            return ClientHttpRequestFactoryBuilder.jdk().withProxySelector(proxy);
+            return ClientHttpRequestFactoryBuilder.jdk().withHttpClientCustomizer(client -> client.proxy(proxy));
         }
 
         @Bean
         ClientHttpConnectorBuilder<?> connectors(ProxySelector proxy) {
-            return ClientHttpConnectorBuilder.jdk().withProxySelector(proxy);
+            return ClientHttpConnectorBuilder.jdk().withHttpClientCustomizer(client -> client.proxy(proxy));
         }
     }
 
