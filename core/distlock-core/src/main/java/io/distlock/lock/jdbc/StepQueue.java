@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Selects the next batch among unfinished steps. Steps on one row keep their order; a postponed step delays no step on another row.
- * Postponed and other steps take turns, so that neither kind starves. Confined to the thread of {@link StepRunner}.
+ * Postponed and other steps take turns, and postponed steps run in rounds, so that none starves. Confined to the thread of {@link StepRunner}.
  */
 final class StepQueue {
 
@@ -23,15 +23,18 @@ final class StepQueue {
     private final Set<Step<?>> steps = new LinkedHashSet<>();
     private boolean postponedFirst;
 
+    /** A step that is postponed again after this time waits for the others that were due then. */
+    private long roundNanos = System.nanoTime();
+
     void add(Step<?> step) {
         steps.add(step);
     }
 
     /** Steps on one row each, or one other step; empty if none can run now. They stay in the queue until they complete. */
     List<Step<?>> next(long nowNanos) {
-        List<Step<?>> batch = select(postponedFirst, nowNanos);
+        List<Step<?>> batch = selectInRound(postponedFirst, nowNanos);
         if (batch.isEmpty()) {
-            return select(!postponedFirst, nowNanos);
+            return selectInRound(!postponedFirst, nowNanos);
         }
         postponedFirst = !postponedFirst;
         return batch;
@@ -49,6 +52,15 @@ final class StepQueue {
     void drainTo(Consumer<Step<?>> consumer) {
         steps.forEach(consumer);
         steps.clear();
+    }
+
+    private List<Step<?>> selectInRound(boolean postponed, long nowNanos) {
+        List<Step<?>> batch = select(postponed, roundNanos);
+        if (postponed && batch.isEmpty()) {
+            roundNanos = nowNanos;
+            return select(true, nowNanos);
+        }
+        return batch;
     }
 
     private List<Step<?>> select(boolean postponed, long nowNanos) {
