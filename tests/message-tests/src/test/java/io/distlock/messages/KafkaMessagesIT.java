@@ -13,15 +13,19 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -85,6 +89,33 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
                     .update();
             order.close();
             order = Shop.start(deployment.arguments(Deployment.ORDER, broker.arguments(broker.port())));
+        }
+    }
+
+    /** A producer with these settings would block until the partition exists. */
+    @Test
+    void messageThatWaitsForItsPartitionDelaysNoOtherKey() throws Exception {
+        broker.declare("narrow");
+        ProducerFactory<?, ?> factory = order.getBean(ProducerFactory.class);
+        Map<String, Object> patient = Map.of("max.block.ms", TestTimeout.NEVER.toMillis());
+        order.getBeanFactory().registerSingleton("patient", new KafkaTemplate<>(factory, patient));
+        List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key-" + i).toList();
+        try {
+            send(List.of(
+                    KafkaMessage.of("narrow", "early", "a").withPartition(7).withTemplate("patient")));
+            keys.forEach(key -> send(List.of(KafkaMessage.of("narrow", key, "b").withTemplate("patient"))));
+
+            await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(broker.received("narrow"))
+                    .extracting(TestBroker.Received::key)
+                    .containsAll(keys));
+        } finally {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.port()))) {
+                admin.createPartitions(Map.of("narrow", NewPartitions.increaseTo(8)))
+                        .all()
+                        .get();
+            }
+            deployment.awaitQuiet();
+            ((DefaultSingletonBeanRegistry) order.getBeanFactory()).destroySingleton("patient");
         }
     }
 

@@ -291,8 +291,10 @@ class MessageRelayIT extends RelayFixture {
 
         sent.forEach(LocalMessages::committed);
         one.work();
+        one.commit("a1100");
+        one.work();
 
-        assertThat(published).isEqualTo(values);
+        assertThat(published).isEqualTo(values("a", 1101));
     }
 
     @Test

@@ -59,6 +59,8 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which of two transactions goes first, and the stored format of ordered messages. All messages have one key; no broker is contacted. */
@@ -99,6 +101,32 @@ class OrderedMessagesIT {
             assertWaiterFollows(context, work -> local(context, work), lock);
             assertWaiterFollows(context, work -> distributed(context, () -> local(context, work)), lock);
             assertOrderOfTries(context);
+        });
+    }
+
+    /** The commit has released the row lock before the thread tells the relay about its message. */
+    @Test
+    void threadThatPausesAfterItsCommitIsNotOvertaken() {
+        instance(database()).run(context -> {
+            Consumer<String> update = value -> {
+                context.getBean(JdbcTemplate.class).update(LOCK_ROW);
+                send(context, value);
+            };
+
+            local(context, () -> {
+                update.accept("first");
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        CompletableFuture<Void> second = new CompletableFuture<>();
+                        inBackground(second, () -> local(context, () -> update.accept("second")));
+                        Waits.join(second);
+                        await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("second"));
+                    }
+                });
+            });
+
+            assertDelivered("first", "second");
         });
     }
 

@@ -13,12 +13,19 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.h2.api.Trigger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -60,6 +67,25 @@ class PlainTransactionMessagesTests {
             }
 
             assertDelivered(context, expected);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writesAreProportionalToThePayload(boolean ordered) {
+        runner(ordered).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            String table = ordered ? "distlock_txn_message" : "distlock_txn_branch";
+            jdbc.execute("CREATE TABLE written (characters INT)");
+            jdbc.execute("CREATE TRIGGER count_writes AFTER INSERT, UPDATE ON %s FOR EACH ROW CALL '%s'"
+                    .formatted(table, WriteCounter.class.getName()));
+            long payload = 1000 * 200;
+
+            commit(template, () -> IntStream.range(0, 1000).forEach(i -> send(context, "x".repeat(200))));
+
+            assertThat(jdbc.queryForObject("SELECT sum(characters) FROM written", Long.class))
+                    .isBetween(payload, 30 * payload);
         });
     }
 
@@ -169,6 +195,18 @@ class PlainTransactionMessagesTests {
                         "distlock.txn.messages.enabled=true",
                         "distlock.txn.messages.ordered=" + ordered,
                         "distlock.txn.messages.retry-interval=1h");
+    }
+
+    /** Counts whole rows, because an update writes its row again, to the log and to every replica. */
+    public static final class WriteCounter implements Trigger {
+
+        @Override
+        public void fire(Connection connection, Object[] oldRow, Object[] newRow) throws SQLException {
+            try (PreparedStatement insert = connection.prepareStatement("INSERT INTO written VALUES (?)")) {
+                insert.setInt(1, Arrays.toString(newRow).length());
+                insert.executeUpdate();
+            }
+        }
     }
 
     @Entity(name = "Refused")
