@@ -18,7 +18,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 
-/** The decision log of a service that initiates transactions, reached through the log requests of docs/reference/service-log-protocol.md. Thread-safe. */
+/** The decision log of a service that initiates transactions, reached through the log requests of docs/reference/remote-branches.md. Thread-safe. */
 final class InitiatorLog {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
