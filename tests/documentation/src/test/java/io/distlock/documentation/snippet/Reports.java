@@ -1,10 +1,7 @@
 package io.distlock.documentation.snippet;
 
-import io.distlock.lock.LockManager;
-import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.leader.LeadershipGrantedEvent;
 import io.distlock.lock.autoconfigure.leader.LeadershipRevokedEvent;
-import io.distlock.lock.leader.LeaderElector;
 import org.springframework.context.event.EventListener;
 
 final class Reports {
@@ -29,11 +26,5 @@ final class Reports {
     @EventListener
     void stop(LeadershipRevokedEvent event) {
         reports.stop();
-    }
-
-    void withoutSpring(LockManager locks) {
-        LeaderElector elector = LeaderElector.create(locks, LockRequest.of("leader", "reports"));
-        elector.addListener(term -> reports.start(term.fencingToken()));
-        elector.start();
     }
 }
