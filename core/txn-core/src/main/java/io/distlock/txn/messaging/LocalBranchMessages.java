@@ -16,6 +16,9 @@ final class LocalBranchMessages implements LocalMessages {
 
     private static final int APPENDABLE_LENGTH = 4096;
 
+    /** More appends to a merged row cause a warning. */
+    private static final int REWRITES_MAX = 100;
+
     private final OutboxTable table;
     private final String tableName;
     private final MessageRelay relay;
@@ -24,6 +27,7 @@ final class LocalBranchMessages implements LocalMessages {
     private final List<Part> parts = new ArrayList<>();
     private int partNumbers;
     private boolean isMerged;
+    private int rewrites;
 
     /**
      * A row, unless a rollback to a savepoint has removed it.
@@ -51,6 +55,9 @@ final class LocalBranchMessages implements LocalMessages {
                 && last.length() + line.length() <= lengthMax
                 && table.append(connection, tableName, last.branch(), line)) {
             parts.set(parts.size() - 1, new Part(last.branch(), last.lane(), last.length() + line.length()));
+            if (isMerged && ++rewrites > REWRITES_MAX) {
+                relay.warnOfRewrites();
+            }
         } else {
             insert(connection, message.lane(), line);
         }

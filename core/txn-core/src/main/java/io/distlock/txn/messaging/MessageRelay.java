@@ -42,6 +42,7 @@ public final class MessageRelay {
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final RelayWarnings backlogWarnings;
+    private final RelayWarnings rewriteWarnings;
     private final Semaphore signal = new Semaphore(0);
 
     private volatile @Nullable Run current;
@@ -73,6 +74,7 @@ public final class MessageRelay {
         this.nanoTime = nanoTime;
         this.random = random;
         this.backlogWarnings = new RelayWarnings(nanoTime);
+        this.rewriteWarnings = new RelayWarnings(nanoTime);
         this.deliversOrdered = tables.isOrdered();
     }
 
@@ -151,6 +153,15 @@ public final class MessageRelay {
         if (run != null && run.parts.released() instanceof BranchSource source) {
             source.committed(branch, lane, length);
         }
+    }
+
+    /** Reports a transaction that keeps appending to one row of the released format. */
+    void warnOfRewrites() {
+        rewriteWarnings.warn(
+                "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that"
+                        + " is not a bean. Each one rewrites all earlier ones, which floods the database's log. Send them from a"
+                        + " @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
+                        + " upgraded and its tables exist");
     }
 
     private void searchOrderedFormat() {

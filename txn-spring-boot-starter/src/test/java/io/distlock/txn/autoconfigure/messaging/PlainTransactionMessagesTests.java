@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.Application;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.RecordingBroker;
 import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.TransactionalMessages;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
@@ -23,10 +26,15 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.api.Trigger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -42,10 +50,18 @@ import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Messages in plain transactions of the application's own managers. All messages have one key; no broker is contacted. */
+@ExtendWith(OutputCaptureExtension.class)
 class PlainTransactionMessagesTests {
+
+    private static final Logger RELAY_LOG = (Logger) LoggerFactory.getLogger(MessageRelay.class);
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final RecordingBroker broker = new RecordingBroker();
+
+    @AfterEach
+    void resetLog() {
+        RELAY_LOG.setLevel(null);
+    }
 
     /** Repeats with new data sources, because their identity hashes decide the order of the thread's resources. */
     @Test
@@ -102,6 +118,24 @@ class PlainTransactionMessagesTests {
                 assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT 1 FROM distlock_txn_branch"))
                         .hasSize(1);
             });
+        });
+    }
+
+    @Test
+    void rewritingOneRowForManyMessagesIsReportedOnce(CapturedOutput output) {
+        RELAY_LOG.setLevel(Level.WARN);
+        runner(false).run(context -> {
+            TransactionTemplate observed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            TransactionTemplate unobserved =
+                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
+            String warning = "rewrites all earlier ones";
+
+            commit(observed, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
+            commit(unobserved, () -> IntStream.range(0, 50).forEach(i -> send(context, "x".repeat(200))));
+            assertThat(output).doesNotContain(warning);
+
+            commit(unobserved, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
+            assertThat(output.getAll()).containsOnlyOnce(warning).contains("distlock.txn.messages.ordered=true");
         });
     }
 
