@@ -55,6 +55,9 @@ final class StepQueue {
     }
 
     private List<Step<?>> selectInRound(boolean postponed, long nowNanos) {
+        if (postponed && steps.stream().noneMatch(Step::isPostponed)) {
+            return List.of();
+        }
         List<Step<?>> batch = select(postponed, roundNanos);
         if (postponed && batch.isEmpty()) {
             roundNanos = nowNanos;
