@@ -36,7 +36,8 @@ import java.util.function.Supplier;
  */
 final class LoadWorker {
 
-    static final Duration LEASE = Duration.ofSeconds(8);
+    /** Long enough to repeat a renewal that has reached the store's command timeout. */
+    static final Duration LEASE = Duration.ofSeconds(16);
 
     private static final Duration WORK = Duration.ofMillis(5);
 
