@@ -957,10 +957,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- Error Prone's default checks, for the files that lint.excluded does not match; run .ci/lint -->
+      <!-- Error Prone's default checks, for the files that LINT_EXCLUDED does not match; run .ci/lint -->
       <id>lint</id>
+      <activation>
+        <property>
+          <name>env.LINT_EXCLUDED</name>
+        </property>
+      </activation>
       <properties>
-        <error-prone.checks>-XepExcludedPaths:${lint.excluded}</error-prone.checks>
+        <error-prone.checks>-XepExcludedPaths:${env.LINT_EXCLUDED}</error-prone.checks>
       </properties>
       <build>
         <plugins>
