@@ -16,13 +16,15 @@ final class H2Node implements DatabaseNode {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private final ServerHome home;
-    private final int port;
+    private final int serverPort;
+    private final TcpProxy clients;
     private Server server;
 
-    private H2Node(ServerHome home, int port) throws SQLException {
+    private H2Node(ServerHome home, int serverPort) throws SQLException {
         this.home = home;
-        this.port = port;
+        this.serverPort = serverPort;
         this.server = launch();
+        this.clients = TcpProxy.start(HOST, serverPort);
     }
 
     static H2Node start() {
@@ -42,7 +44,7 @@ final class H2Node implements DatabaseNode {
     private Server launch() throws SQLException {
         return Server.createTcpServer(
                         "-tcpPort",
-                        Integer.toString(port),
+                        Integer.toString(serverPort),
                         "-baseDir",
                         home.path().resolve("data").toString(),
                         "-ifNotExists")
@@ -50,16 +52,18 @@ final class H2Node implements DatabaseNode {
     }
 
     /**
-     * First takes no more clients: one that came back in between would open the database again, and keep it open in this JVM. Then closes it
-     * without a statement: sessions that end in the middle of one can leave an H2 that fails with every other.
+     * Disconnects the clients first, so that each session ends on its own thread. H2's server would close them in the middle of a statement,
+     * which corrupts the counters of its store.
      */
     @Override
     public void stop() {
-        server.stop();
+        clients.partition();
         try {
             DataSource files = DatabaseUrl.dataSource("jdbc:h2:" + home.path().resolve("data/test"));
             JdbcConnection last = (JdbcConnection) files.getConnection();
             Database database = ((SessionLocal) last.getSession()).getDatabase();
+            Await.until("the sessions of H2 have ended", START_LIMIT, () -> database.getSessionCount() == 1);
+            server.stop();
             database.getStore().sync();
             database.shutdownImmediately();
         } catch (SQLException e) {
@@ -69,7 +73,7 @@ final class H2Node implements DatabaseNode {
 
     @Override
     public void restart() {
-        Await.until("H2 is back on port " + port, START_LIMIT, () -> {
+        Await.until("H2 is back on port " + serverPort, START_LIMIT, () -> {
             try {
                 server = launch();
                 return true;
@@ -77,6 +81,7 @@ final class H2Node implements DatabaseNode {
                 return false;
             }
         });
+        clients.heal();
     }
 
     @Override
@@ -101,7 +106,7 @@ final class H2Node implements DatabaseNode {
 
     @Override
     public int port() {
-        return port;
+        return clients.port();
     }
 
     @Override
@@ -112,7 +117,7 @@ final class H2Node implements DatabaseNode {
     /** Of a database that stays open when its last session has ended, as one of another kind does. */
     @Override
     public String jdbcUrl(String database) {
-        return "jdbc:h2:tcp://%s:%d/./%s;DB_CLOSE_DELAY=-1".formatted(HOST, port, database);
+        return "jdbc:h2:tcp://%s:%d/./%s;DB_CLOSE_DELAY=-1".formatted(HOST, port(), database);
     }
 
     /** Nothing to do: it is there as soon as somebody connects to it. */
@@ -153,6 +158,7 @@ final class H2Node implements DatabaseNode {
         try {
             stop();
         } finally {
+            clients.close();
             home.close();
         }
     }
