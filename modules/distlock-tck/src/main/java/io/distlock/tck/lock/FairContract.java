@@ -1,5 +1,6 @@
 package io.distlock.tck.lock;
 
+import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.granted;
@@ -25,19 +26,21 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner first = owner("p2");
         Owner second = owner("p3");
-        fixture.take(holder);
-        busy(fixture.ask(first));
-        busy(fixture.ask(second));
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            busy(fixture.ask(first));
+            busy(fixture.ask(second));
 
-        fixture.release(holder);
-        busy(fixture.ask(second));
-        Granted toFirst = granted(fixture.ask(first));
-        fixture.release(first);
-        Granted toSecond = granted(fixture.ask(second));
+            fixture.release(holder);
+            busy(fixture.ask(second));
+            Granted toFirst = granted(fixture.ask(first));
+            fixture.release(first);
+            Granted toSecond = granted(fixture.ask(second));
 
-        assertThat(toFirst.contended()).isTrue();
-        assertThat(toSecond.contended()).isFalse();
-        assertThat(toSecond.firstToken()).isGreaterThan(toFirst.lastToken());
+            assertThat(toFirst.contended()).isTrue();
+            assertThat(toSecond.contended()).isFalse();
+            assertThat(toSecond.firstToken()).isGreaterThan(toFirst.lastToken());
+        });
     }
 
     @Test
@@ -75,13 +78,15 @@ public interface FairContract extends LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            fixture.ask(waiter);
 
-        fixture.release(holder);
+            fixture.release(holder);
 
-        busy(fixture.tryOnce(owner("p3")));
-        assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
+            busy(fixture.tryOnce(owner("p3")));
+            assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
+        });
     }
 
     @Test
@@ -89,14 +94,16 @@ public interface FairContract extends LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner former = owner("p1");
         Owner waiter = owner("p2");
-        Granted grant = fixture.takeBriefly(former, 1);
-        fixture.ask(waiter);
-        fixture.endLease(former);
-        fixture.awaitEnd(grant);
+        fixture.repeatAfterPause(OFFER, () -> {
+            Granted grant = fixture.takeBriefly(former, 1);
+            fixture.ask(waiter);
+            fixture.endLease(former);
+            fixture.awaitEnd(grant);
 
-        busy(fixture.tryOnce(owner("p3")));
-        busy(fixture.ask(owner("p4")));
-        assertThat(fixture.ask(waiter)).isInstanceOf(Granted.class);
+            busy(fixture.tryOnce(owner("p3")));
+            busy(fixture.ask(owner("p4")));
+            assertThat(fixture.ask(waiter)).isInstanceOf(Granted.class);
+        });
     }
 
     @Test
@@ -116,10 +123,12 @@ public interface FairContract extends LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner holder = owner("p1");
         Owner sleeper = owner("p2");
-        fixture.take(holder);
-        fixture.ask(sleeper);
-        fixture.release(holder);
-        busy(fixture.tryOnce(owner("p3")));
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            fixture.ask(sleeper);
+            fixture.release(holder);
+            busy(fixture.tryOnce(owner("p3")));
+        });
 
         fixture.eventually(() -> fixture.tryOnce(owner("p3")) instanceof Granted);
 
@@ -144,15 +153,17 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner first = owner("p2");
         Owner second = owner("p3");
-        fixture.take(holder);
-        fixture.ask(first);
-        fixture.ask(second);
-        fixture.release(holder);
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            fixture.ask(first);
+            fixture.ask(second);
+            fixture.release(holder);
 
-        assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
+            assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
 
-        busy(fixture.tryOnce(first));
-        assertThat(fixture.tryOnce(second)).isInstanceOf(Granted.class);
+            busy(fixture.tryOnce(first));
+            assertThat(fixture.tryOnce(second)).isInstanceOf(Granted.class);
+        });
     }
 
     @Test
@@ -177,15 +188,17 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner dead = owner("p2");
         Owner living = owner("p3");
-        fixture.take(holder);
-        fixture.askBeforeCrash(dead);
-        fixture.ask(living);
-        fixture.crashWaiter(dead, living);
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            fixture.askBeforeCrash(dead);
+            fixture.ask(living);
+            fixture.crashWaiter(dead, living);
 
-        fixture.release(holder);
+            fixture.release(holder);
 
-        busy(fixture.tryOnce(dead));
-        assertThat(fixture.tryOnce(living)).isInstanceOf(Granted.class);
+            busy(fixture.tryOnce(dead));
+            assertThat(fixture.tryOnce(living)).isInstanceOf(Granted.class);
+        });
     }
 
     @Test
@@ -214,15 +227,18 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void waiterGetsLockAfterKeepFor() {
         LockStoreFixture fixture = fixture();
+        Duration keepFor = Duration.ofSeconds(1);
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
-        fixture.take(holder);
-        fixture.ask(waiter);
-        answer(fixture.store.release(fixture.key, holder, Duration.ofSeconds(1)));
+        fixture.repeatAfterPause(keepFor, () -> {
+            fixture.take(holder);
+            fixture.ask(waiter);
+            answer(fixture.store.release(fixture.key, holder, keepFor));
 
-        AcquireResult early = fixture.ask(waiter);
+            AcquireResult early = fixture.ask(waiter);
 
-        assertThat(early).isInstanceOf(Busy.class);
+            assertThat(early).isInstanceOf(Busy.class);
+        });
         fixture.eventually(() -> fixture.ask(waiter) instanceof Granted);
     }
 
@@ -242,12 +258,14 @@ public interface FairContract extends LockStoreContract {
     default void forcedReleasePassesTheLockOn() {
         LockStoreFixture fixture = fixture();
         Owner waiter = owner("p2");
-        Granted granted = fixture.take(owner("p1"));
-        fixture.ask(waiter);
+        fixture.repeatAfterPause(OFFER, () -> {
+            Granted granted = fixture.take(owner("p1"));
+            fixture.ask(waiter);
 
-        answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
+            answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
 
-        busy(fixture.tryOnce(owner("p3")));
-        assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
+            busy(fixture.tryOnce(owner("p3")));
+            assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
+        });
     }
 }

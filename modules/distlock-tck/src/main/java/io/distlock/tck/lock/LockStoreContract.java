@@ -179,13 +179,16 @@ public interface LockStoreContract {
     @Test
     default void lockReleasedWithKeepForStaysTaken() {
         LockStoreFixture fixture = fixture();
+        Duration keepFor = Duration.ofSeconds(1);
         Owner owner = owner("p1");
-        fixture.take(owner);
+        fixture.repeatAfterPause(keepFor, () -> {
+            fixture.take(owner);
 
-        ReleaseOutcome outcome = answer(fixture.store.release(fixture.key, owner, Duration.ofSeconds(1)));
+            ReleaseOutcome outcome = answer(fixture.store.release(fixture.key, owner, keepFor));
 
-        assertThat(outcome).isEqualTo(ReleaseOutcome.RELEASED);
-        busy(fixture.tryOnce(owner("p2")));
+            assertThat(outcome).isEqualTo(ReleaseOutcome.RELEASED);
+            busy(fixture.tryOnce(owner("p2")));
+        });
         fixture.eventually(() -> fixture.tryOnce(owner("p2")) instanceof Granted);
     }
 

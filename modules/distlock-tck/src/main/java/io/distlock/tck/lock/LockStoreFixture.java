@@ -58,6 +58,9 @@ public abstract class LockStoreFixture {
     /** Longer than the head of a queue may go without repeating its request. */
     private static final Duration HEAD_IS_DEAD = Duration.ofMillis(2_300);
 
+    /** How long an offer lasts at least. A place in a queue lasts longer. */
+    static final Duration OFFER = Duration.ofSeconds(1);
+
     static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -229,6 +232,25 @@ public abstract class LockStoreFixture {
             elapse(POLL);
             return false;
         });
+    }
+
+    /**
+     * Runs steps whose assertions hold only for a limited time. If one fails after that time, a pause may be the cause, so the steps run
+     * again with a new key, at most three times in all.
+     */
+    void repeatAfterPause(Duration limit, Runnable steps) {
+        for (int attempt = 1; ; attempt++) {
+            long start = nanoTime();
+            try {
+                steps.run();
+                return;
+            } catch (AssertionError e) {
+                if (attempt == 3 || nanoTime() - start < limit.toNanos()) {
+                    throw e;
+                }
+                key = LockKey.of("contract", UUID.randomUUID());
+            }
+        }
     }
 
     /** Repeats an action for the given time. */

@@ -1,5 +1,6 @@
 package io.distlock.tck.lock;
 
+import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.SHORT_LEASE;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
@@ -53,13 +54,15 @@ public interface ReadLeaseContract extends ReadWriteContract {
         Owner holder = owner("p1");
         Owner dead = owner("p2");
         Owner writer = owner("p3");
-        fixture.take(holder);
-        busy(fixture.askToRead(dead));
-        busy(fixture.ask(writer));
+        fixture.repeatAfterPause(OFFER, () -> {
+            fixture.take(holder);
+            busy(fixture.askToRead(dead));
+            busy(fixture.ask(writer));
 
-        fixture.release(holder);
+            fixture.release(holder);
 
-        busy(fixture.ask(writer));
+            busy(fixture.ask(writer));
+        });
         fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
     }
 
@@ -83,10 +86,13 @@ public interface ReadLeaseContract extends ReadWriteContract {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
         Owner reader = owner("p1");
-        granted(fixture.askToRead(reader, Duration.ofSeconds(1), true));
-        granted(fixture.askToRead(owner("p2"), SHORT_LEASE, true));
-        busy(fixture.ask(owner("p3")));
-        busy(fixture.askToRead(owner("p4")));
+        Duration lease = Duration.ofSeconds(1);
+        fixture.repeatAfterPause(lease, () -> {
+            granted(fixture.askToRead(reader, lease, true));
+            granted(fixture.askToRead(owner("p2"), SHORT_LEASE, true));
+            busy(fixture.ask(owner("p3")));
+            busy(fixture.askToRead(owner("p4")));
+        });
         fixture.release(reader);
 
         fixture.eventually(() -> fixture.leftovers().isEmpty());

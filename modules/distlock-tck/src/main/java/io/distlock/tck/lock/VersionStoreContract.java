@@ -122,12 +122,21 @@ public abstract class VersionStoreContract {
 
     @Test
     void repeatedMarkIsTheSameMarkWithANewLease() {
-        long version = version();
-        Owner owner = owner();
         Duration first = Duration.ofSeconds(1);
-        mark(version, owner, first);
+        for (int attempt = 1; ; attempt++) {
+            long version = version();
+            Owner owner = owner();
+            long start = System.nanoTime();
+            mark(version, owner, first);
 
-        assertThat(mark(version, owner, LEASE)).isInstanceOf(MarkResult.Marked.class);
+            MarkResult repeated = mark(version, owner, LEASE);
+
+            // A pause can end the first lease before the mark is repeated.
+            if (repeated instanceof MarkResult.Marked || attempt == 3 || System.nanoTime() - start < first.toNanos()) {
+                assertThat(repeated).isInstanceOf(MarkResult.Marked.class);
+                break;
+            }
+        }
         elapse(first.plus(SHORT));
 
         assertThat(answer(other.read(key, KEEP))).isInstanceOf(VersionReading.Committing.class);
