@@ -64,6 +64,7 @@ class LogLinesTests {
         runner.withConfiguration(
                         AutoConfigurations.of(DataSourceAutoConfiguration.class, DistlockJdbcAutoConfiguration.class))
                 .withPropertyValues("distlock.store=jdbc", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+                .withPropertyValues("distlock.jdbc.command-timeout=1m", "distlock.wait-time=1m")
                 .run(context -> {
                     LockManager locks = context.getBean(LockManager.class);
                     assertThat(lines.list).hasSize(1);

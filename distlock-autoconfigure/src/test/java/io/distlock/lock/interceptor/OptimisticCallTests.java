@@ -212,7 +212,7 @@ class OptimisticCallTests {
     @Test
     void workWithoutTransactionThatOutlivesItsMarkIsReported() {
         assertThatExceptionOfType(LockLostException.class)
-                .isThrownBy(() -> stock.insert(() -> resource.read(Duration.ofSeconds(5))))
+                .isThrownBy(() -> stock.insertWithShortLease(() -> resource.read(Duration.ofSeconds(5))))
                 .withMessageContaining("PT0.3S");
     }
 
@@ -226,7 +226,7 @@ class OptimisticCallTests {
     @Test
     void transactionInWorkUnderAMarkIsRefusedAfterTheLease() {
         assertThatExceptionOfType(OptimisticConflictException.class)
-                .isThrownBy(() -> stock.insert(() -> stock.insertInOwnTransaction(() -> {
+                .isThrownBy(() -> stock.insertWithShortLease(() -> stock.insertInOwnTransactionWithShortLease(() -> {
                     runs.incrementAndGet();
                     resource.read(Duration.ofSeconds(5));
                 })));
@@ -272,13 +272,15 @@ class OptimisticCallTests {
         application.bean(Manager.class).inCommit = () -> {
             throw new TransactionSystemException("connection reset");
         };
+        assertThatExceptionOfType(TransactionSystemException.class)
+                .isThrownBy(() -> stock.insertInOwnTransactionWithShortLease(() -> {}));
+        resource.read(Duration.ofSeconds(5)); // returns when the short lease has ended
 
         assertThatExceptionOfType(TransactionSystemException.class)
                 .isThrownBy(() -> stock.insertInOwnTransaction(runs::incrementAndGet));
 
         assertThat(runs).hasValue(1);
         assertThatExceptionOfType(OptimisticConflictException.class).isThrownBy(() -> resource.read(Duration.ZERO));
-        resource.read(Duration.ofSeconds(5));
     }
 
     @Test

@@ -19,8 +19,15 @@ class OptimisticStock {
     }
 
     @Transactional
-    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 4, backoff = "1ms", leaseTime = "300ms")
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 4, backoff = "1ms")
     public void insertInOwnTransaction(Runnable action) {
+        insertRow();
+        action.run();
+    }
+
+    @Transactional
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, maxAttempts = 4, backoff = "1ms", leaseTime = "300ms")
+    public void insertInOwnTransactionWithShortLease(Runnable action) {
         insertRow();
         action.run();
     }
@@ -64,8 +71,14 @@ class OptimisticStock {
         action.run();
     }
 
-    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, leaseTime = "300ms")
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC)
     public void insert(Runnable action) {
+        insertRow();
+        action.run();
+    }
+
+    @DistributedLock(name = "stock", mode = LockMode.OPTIMISTIC, leaseTime = "300ms")
+    public void insertWithShortLease(Runnable action) {
         insertRow();
         action.run();
     }

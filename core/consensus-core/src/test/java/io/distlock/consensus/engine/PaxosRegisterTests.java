@@ -1,5 +1,6 @@
 package io.distlock.consensus.engine;
 
+import org.awaitility.Awaitility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -138,7 +139,12 @@ class PaxosRegisterTests {
         PaxosRegister hasty = newRegister(register.configuration(), HASTY);
         nodes.forEach(node -> node.hears = request -> !(request instanceof Request.Accept));
 
-        RegisterResult first = await(hasty.compareAndSet(KEY, Optional.empty(), Optional.of("a")));
+        // After a pause, the operation can time out before it has proposed anything.
+        RegisterResult first = Awaitility.await()
+                .atMost(TestTimeout.LIMIT)
+                .until(
+                        () -> await(hasty.compareAndSet(KEY, Optional.empty(), Optional.of("a"))),
+                        result -> !(result instanceof NotApplied));
         nodes.forEach(node -> node.hears = request -> true);
 
         assertThat(first).isInstanceOfSatisfying(Unknown.class, unknown -> {

@@ -1,5 +1,6 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.devservers.TestTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.PostgresServer;
@@ -46,7 +47,8 @@ class ClockJumpIT extends LockStoreFixture {
 
     @Override
     protected LockStore newStore() {
-        return JdbcLockStore.create(database.dataSource(), JdbcLockStoreOptions.defaults());
+        return JdbcLockStore.create(
+                database.dataSource(), JdbcLockStoreOptions.defaults().withCommandTimeout(TestTimeout.LIMIT));
     }
 
     @Override

@@ -37,7 +37,7 @@ abstract class QuorumLockStoreFixture extends LockStoreFixture implements LockSt
 
     @Override
     protected LockStore newStore() {
-        QuorumLockStore another = QuorumLockStore.create(registers().open(), QuorumLockStoreOptions.defaults());
+        QuorumLockStore another = QuorumLockStore.create(registers().open(), options);
         stores.add(another);
         return another;
     }

@@ -1,5 +1,10 @@
 package io.distlock.lock.redis;
 
+import io.distlock.lock.spi.RenewalResult;
+import io.distlock.lock.spi.Renewal;
+import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.AcquireCommand;
+import static io.distlock.lock.redis.RedisFixture.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisOptions;
@@ -14,7 +19,6 @@ import io.distlock.tck.lock.RecordedHints;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,7 +72,7 @@ class RedisAclIT {
                     LockEngine first = LockEngine.start(store);
                     LockEngine second = LockEngine.start(store)) {
                 LockRequest request = LockRequest.of(KEY).withWaitTime(TestTimeout.LIMIT);
-                LockHandle held = first.acquire(request.withLeaseTime(Duration.ofMillis(600)));
+                LockHandle held = first.acquire(request.withLeaseTime(TestTimeout.NEVER));
                 CompletableFuture<LockHandle> waiting =
                         second.acquireAsync(request).toCompletableFuture();
                 assertThat(store.list(Optional.empty(), 10)
@@ -86,6 +90,12 @@ class RedisAclIT {
                 assertThat(waiting).succeedsWithin(TestTimeout.LIMIT);
                 assertThat(refused(redis)).isSubsetOf("client|setinfo"); // so that hints are sent and heard
                 waiting.join().close();
+
+                LockKey renewed = LockKey.of("stock", "b");
+                Owner owner = RedisFixture.owner("p1");
+                answer(store.acquire(new AcquireCommand(renewed, owner, TestTimeout.LIMIT, 1, false, "test")));
+                assertThat(answer(store.renew(List.of(new Renewal(renewed, owner, TestTimeout.NEVER)))))
+                        .containsExactly(RenewalResult.RENEWED);
 
                 LockRequest read =
                         LockRequest.of("price", "a").withMode(LockMode.READ).withWaitTime(TestTimeout.LIMIT);

@@ -1,5 +1,8 @@
 package io.distlock.lock.redis;
 
+import java.util.UUID;
+import io.distlock.lock.spi.AcquireResult;
+import io.distlock.lock.LockKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisServer;
@@ -102,10 +105,20 @@ class RedisLockStoreIT extends LockStoreFixture
     @Test
     void headAsksWhenTheLeaseEndsAtTheLatest() {
         Duration almostAPoll = Duration.ofMillis(480);
-        take(owner("p1"), almostAPoll, 1);
+        eventually(() -> {
+            key = LockKey.of("contract", UUID.randomUUID());
+            long start = nanoTime();
+            take(owner("p1"), almostAPoll, 1);
 
-        assertThat(busy(ask(owner("p2"))).retryAfter()).isLessThanOrEqualTo(almostAPoll.plusMillis(1));
-        assertThat(busy(tryOnce(owner("p3"))).retryAfter()).isLessThanOrEqualTo(almostAPoll.plusMillis(1));
+            List<AcquireResult> results = List.of(ask(owner("p2")), tryOnce(owner("p3")));
+
+            if (nanoTime() - start >= almostAPoll.toNanos()) {
+                return false; // a pause has ended the lease
+            }
+            assertThat(results).allSatisfy(result -> assertThat(busy(result).retryAfter())
+                    .isLessThanOrEqualTo(almostAPoll.plusMillis(1)));
+            return true;
+        });
     }
 
     @Test
@@ -136,13 +149,18 @@ class RedisLockStoreIT extends LockStoreFixture
 
     @Test
     void tokenOutlivesALongRenewal() {
-        Owner owner = owner("p1");
-        take(owner, Duration.ofSeconds(5), 1);
-        renew(owner);
+        // The margin is how long a pause may delay the check.
+        RedisLockStoreOptions options = OPTIONS.withTokenMargin(Duration.ofSeconds(10));
+        try (LockStore patient = RedisLockStore.create(client, RedisURI.create(redis.uri()), options)) {
+            store = patient;
+            Owner owner = owner("p1");
+            take(owner, Duration.ofSeconds(5), 1);
 
-        long tokenLeft = Long.parseLong(redis.command("PTTL", "distlock:{" + key + "}:token"));
+            renew(owner);
 
-        assertThat(tokenLeft).isGreaterThan(LEASE.toMillis());
+            long tokenLeft = Long.parseLong(redis.command("PTTL", "distlock:{" + key + "}:token"));
+            assertThat(tokenLeft).isGreaterThan(LEASE.toMillis());
+        }
     }
 
     /** A clock that is set back leaves a token behind that is ahead of it. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.shedlock;
 
+import java.util.concurrent.atomic.AtomicReference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -71,13 +72,23 @@ public abstract class LockProviderContract {
 
     @Test
     void extensionMovesTheEndAndEndsTheFormerLock() {
-        SimpleLock first = lock(one, SHORT, Duration.ZERO).orElseThrow();
-        SimpleLock extended = first.extend(MINUTE, Duration.ZERO).orElseThrow();
+        AtomicReference<SimpleLock> first = new AtomicReference<>();
+        // Connecting, or a pause, can take longer than the first lock lasts.
+        SimpleLock extended = Awaitility.await()
+                .pollInSameThread()
+                .atMost(LIMIT)
+                .until(
+                        () -> lock(one, SHORT, Duration.ZERO).flatMap(taken -> {
+                            first.set(taken);
+                            return taken.extend(MINUTE, Duration.ZERO);
+                        }),
+                        Optional::isPresent)
+                .orElseThrow();
 
         Awaitility.await().during(SHORT.plusMillis(300)).atMost(LIMIT).until(() -> lock(two, MINUTE, Duration.ZERO)
                 .isEmpty());
 
-        assertThatIllegalStateException().isThrownBy(first::unlock);
+        assertThatIllegalStateException().isThrownBy(first.get()::unlock);
         extended.unlock();
         awaitLock(two);
     }

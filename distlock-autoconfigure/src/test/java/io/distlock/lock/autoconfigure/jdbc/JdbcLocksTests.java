@@ -143,7 +143,7 @@ class JdbcLocksTests {
 
     @Test
     void missingTableIsNamedWithWhatCreatesIt() {
-        runner.withPropertyValues("distlock.initialize-schema=never").run(context -> assertThat(
+        runner.withPropertyValues("distlock.initialize-schema=never", "distlock.jdbc.command-timeout=1m").run(context -> assertThat(
                         context.getBean(LockEngines.class).engine("").store().ping())
                 .failsWithin(TestTimeout.LIMIT)
                 .withThrowableThat()

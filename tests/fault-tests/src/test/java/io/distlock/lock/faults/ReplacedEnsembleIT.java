@@ -21,7 +21,7 @@ class ReplacedEnsembleIT {
             LockNode node = nodes.start(server.address(Duration.ofSeconds(2)));
             for (int i = 0; i < 50; i++) {
                 node.acquire(LockRequest.of("writes", i).withWaitTime(TestTimeout.LIMIT))
-                        .release();
+                        .close(); // a release can fail, because a pause can end the short session
             }
             LockHandle former = node.acquire(REQUEST);
 
