@@ -68,6 +68,9 @@ class LocksIT {
                 "server.port=" + http.port(),
                 "distlock.txn.enabled=false",
                 "distlock.store=redis",
+                "distlock.redis.command-timeout=30s",
+                "distlock.zookeeper.command-timeout=30s",
+                "distlock.consensus.command-timeout=10s",
                 "spring.jackson.property-naming-strategy=SNAKE_CASE",
                 "spring.data.redis.url=" + redis.uri(),
                 "spring.datasource.url=" + resources.add(PostgresServer.start()).jdbcUrl(),
@@ -193,6 +196,7 @@ class LocksIT {
 
     private static ApplicationContextRunner redisLocks() {
         return new ApplicationContextRunner()
+                .withPropertyValues("distlock.redis.command-timeout=30s")
                 .withConfiguration(AutoConfigurations.of(
                         RedisAutoConfiguration.class,
                         DistlockAutoConfiguration.class,

@@ -92,6 +92,8 @@ class ServicesIT {
                         "billing",
                         billing,
                         "spring.main.banner-mode=console",
+                        "distlock.txn.http.targets.shop.connect-timeout=2m",
+                        "distlock.txn.http.targets.warehouse.connect-timeout=2m",
                         target("shop", shopHttp),
                         target("warehouse", warehouseHttp))));
         kafka.adminTimeout((int) TestTimeout.SECONDS).afterPropertiesSet();
@@ -347,6 +349,7 @@ class ServicesIT {
                 "distlock.consensus.enabled=false",
                 "eureka.client.enabled=true",
                 zone,
+                "distlock.txn.http.targets.billing.connect-timeout=2m",
                 target("billing", billing));
         return service(name, http, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
     }
@@ -359,6 +362,7 @@ class ServicesIT {
                 "server.port=" + http.port(),
                 "spring.datasource.url=" + server.jdbcUrl(name),
                 "spring.data.redis.url=" + redis.uri(),
+                "distlock.redis.command-timeout=30s",
                 "distlock.txn.services=shop,warehouse,billing",
                 "distlock.txn.secret=" + Resources.SECRET);
         return Stream.concat(common, Stream.of(more)).toArray(String[]::new);

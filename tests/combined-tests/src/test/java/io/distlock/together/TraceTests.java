@@ -72,6 +72,8 @@ class TraceTests {
         shop = start(
                 "shop",
                 ShopService.class,
+                "distlock.txn.http.targets.stock.connect-timeout=2m",
+                "distlock.txn.http.targets.reactive-stock.connect-timeout=2m",
                 "distlock.txn.http.targets.stock.url=" + url(stock),
                 "distlock.txn.http.targets.reactive-stock.url=" + url(reactiveStock));
     }

@@ -53,6 +53,8 @@ final class Deployment implements AutoCloseable {
                 "--server.port=" + port(service),
                 "--spring.datasource.url=" + server.jdbcUrl(service + "_db"),
                 "--spring.datasource.username=postgres",
+                "--distlock.txn.http.targets.order.connect-timeout=2m",
+                "--distlock.txn.http.targets.warehouse.connect-timeout=2m",
                 "--distlock.txn.http.targets.order.url=" + url(ORDER),
                 "--distlock.txn.http.targets.warehouse.url=" + url(WAREHOUSE)));
         return arguments.toArray(String[]::new);

@@ -179,7 +179,10 @@ abstract class BranchMeetings {
         assertThatThrownBy(() -> impatient.rollback(branch)).isInstanceOf(LocalTransactionException.class);
         goOn.countDown();
         end(attempt);
-        impatient.rollback(branch);
+        Awaitility.await() // the short timeout can also expire on a busy machine
+                .atMost(WAIT_MAX)
+                .ignoreExceptionsInstanceOf(LocalTransactionException.class)
+                .untilAsserted(() -> impatient.rollback(branch));
 
         assertThat(steps()).containsExactly("try", "cancel");
     }

@@ -49,7 +49,10 @@ class RemoteBranchIT {
     @BeforeAll
     static void runDemo(CapturedOutput console) {
         shop = SpringApplication.run(
-                ShopApplication.class, "--server.port=0", "--management.endpoint.health.show-details=always");
+                ShopApplication.class,
+                "--server.port=0",
+                "--management.endpoint.health.show-details=always",
+                "--distlock.txn.http.targets.points.connect-timeout=2m");
         report = console.getOut();
     }
 

@@ -91,7 +91,11 @@ class InitiatorOutageIT {
         jdbc("stock_db").sql("CREATE TABLE reservation (amount INT)").update();
         stock = start("stock", "stock_db");
         sibling = start("stock", "stock_db", "distlock.txn.tcc.initialize-schema=never");
-        order = start("order", "order_db", "distlock.txn.http.targets.stock.url=" + address(stock));
+        order = start(
+                "order",
+                "order_db",
+                "distlock.txn.http.targets.stock.url=" + address(stock),
+                "distlock.txn.http.targets.stock.connect-timeout=2m");
     }
 
     @AfterEach

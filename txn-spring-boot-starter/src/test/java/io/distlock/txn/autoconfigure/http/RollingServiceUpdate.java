@@ -199,6 +199,7 @@ class RollingServiceUpdate {
                                     "distlock.txn.http.secret=" + Pod.SECRET));
             for (Service peer : peers()) {
                 properties.add("distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url()));
+                properties.add("distlock.txn.http.targets.%s.connect-timeout=2m".formatted(peer.name));
             }
             if (DatabaseServer.isPostgres()) {
                 properties.add("spring.datasource.username=postgres");

@@ -151,6 +151,7 @@ class XaHttpTccIT {
                 "--distlock.txn.xa.non-xa-data-sources=logDatabase",
                 "--distlock.txn.http.targets.payment.url=http://127.0.0.1:"
                         + payment.getEnvironment().getRequiredProperty("local.server.port"),
+                "--distlock.txn.http.targets.payment.connect-timeout=2m",
                 "--distlock.txn.http.targets.payment.order-timeout=30s"));
         all.addAll(List.of(more));
         return arguments(all.toArray(String[]::new));

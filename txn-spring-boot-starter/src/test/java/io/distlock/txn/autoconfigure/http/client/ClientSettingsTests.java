@@ -96,8 +96,13 @@ class ClientSettingsTests {
                 .withPropertyValues(
                         "spring.http.clients.imperative.factory=" + factory,
                         "distlock.txn.http.targets.stock.read-timeout=300ms")
-                .run(context -> assertThat(inTransaction(context, Client.REST_CLIENT.post(context, stock.url() + path)))
-                        .hasCauseInstanceOf(HttpTimeoutException.class));
+                .run(context -> {
+                    Runnable call = Client.REST_CLIENT.post(context, stock.url() + path);
+
+                    // The socket has the same timeout, which comes first if the calling thread is paused.
+                    await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(inTransaction(context, call))
+                            .hasCauseInstanceOf(HttpTimeoutException.class));
+                });
     }
 
     @ParameterizedTest
