@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * One real MySQL or MariaDB on a free port of 127.0.0.1, with the settings that both have from the start.
@@ -29,6 +30,9 @@ public final class MySqlNode implements DatabaseNode {
     private static final String DATABASE = "test";
     private static final String SESSIONS = "information_schema.processlist WHERE user = '" + USER + "'";
     private static final Duration START_LIMIT = Duration.ofSeconds(120);
+
+    /** Initializing takes longer than most tests, so servers start from a copy. The originals go with this JVM. */
+    private static final Map<MySqlProgram, ServerHome> ORIGINALS = new ConcurrentHashMap<>();
 
     private final ServerHome home;
     private final MySqlProgram program;
@@ -56,7 +60,7 @@ public final class MySqlNode implements DatabaseNode {
     private static MySqlNode start(MySqlProgram program, Map<String, String> settings) {
         ServerHome home = ServerHome.create(program.kind());
         try {
-            initialize(home, program);
+            prepare(home, program);
             for (int attempt = 1; attempt <= FreePorts.ATTEMPTS_MAX; attempt++) {
                 MySqlNode node = new MySqlNode(home, program, settings, FreePorts.next());
                 if (node.awaitAnswer()) {
@@ -179,12 +183,11 @@ public final class MySqlNode implements DatabaseNode {
                 .formatted(driver, HOST, port, database, USER, driver.equals("mysql") ? "DISABLED" : "disable");
     }
 
-    private static void initialize(ServerHome home, MySqlProgram program) {
-        File log = home.path().resolve("initialize.log").toFile();
-        List<String> command =
-                new ArrayList<>(program.initialization(home.path().resolve("data")));
-        command.addAll(asRoot());
+    private static void prepare(ServerHome home, MySqlProgram program) {
+        home.copy(
+                ORIGINALS.computeIfAbsent(program, MySqlNode::initialize).path().resolve("data"), "data");
         try {
+            Files.deleteIfExists(home.path().resolve("data/auto.cnf")); // so that each MySQL generates its own UUID
             Files.writeString(
                     home.path().resolve("init.sql"),
                     """
@@ -193,6 +196,18 @@ public final class MySqlNode implements DatabaseNode {
                     CREATE DATABASE IF NOT EXISTS %2$s;
                     """
                             .formatted(USER, DATABASE));
+        } catch (IOException e) {
+            throw new DevServerException("Cannot prepare " + home.path(), e);
+        }
+    }
+
+    private static ServerHome initialize(MySqlProgram program) {
+        ServerHome home = ServerHome.create(program.kind());
+        File log = home.path().resolve("initialize.log").toFile();
+        List<String> command =
+                new ArrayList<>(program.initialization(home.path().resolve("data")));
+        command.addAll(asRoot());
+        try {
             ProcessBuilder builder = new ProcessBuilder(command);
             // a server that starts removes what others have in a folder for temporary files that they share
             builder.environment().put("TMPDIR", home.path().toString());
@@ -205,6 +220,7 @@ public final class MySqlNode implements DatabaseNode {
             if (exit != 0) {
                 throw new DevServerException(String.join(" ", command) + " failed:\n" + Files.readString(log.toPath()));
             }
+            return home;
         } catch (IOException e) {
             throw new DevServerException("Cannot run " + command, e);
         }

@@ -83,8 +83,12 @@ final class ServerHome implements AutoCloseable {
 
     /** Replaces a directory in this one by a copy of another; no server may run in either. */
     void copy(String from, String to) {
+        copy(path.resolve(from), to);
+    }
+
+    /** As {@link #copy(String, String)}, from any directory. */
+    void copy(Path source, String to) {
         remove(to);
-        Path source = path.resolve(from);
         try (Stream<Path> content = Files.walk(source)) {
             for (Path entry : content.toList()) { // folders come before what is in them
                 Files.copy(entry, path.resolve(to).resolve(source.relativize(entry)), COPY_ATTRIBUTES);
