@@ -1,9 +1,9 @@
 package io.distlock.lock.jdbc;
 
-import io.distlock.devservers.TestTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.PostgresServer;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.LockStore;

@@ -1,9 +1,5 @@
 package io.distlock.lock.redis;
 
-import io.distlock.lock.spi.RenewalResult;
-import io.distlock.lock.spi.Renewal;
-import io.distlock.lock.spi.Owner;
-import io.distlock.lock.spi.AcquireCommand;
 import static io.distlock.lock.redis.RedisFixture.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +11,10 @@ import io.distlock.lock.LockKey;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.lock.spi.AcquireCommand;
+import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.Renewal;
+import io.distlock.lock.spi.RenewalResult;
 import io.distlock.tck.lock.RecordedHints;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;

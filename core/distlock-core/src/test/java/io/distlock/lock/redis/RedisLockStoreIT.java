@@ -1,12 +1,11 @@
 package io.distlock.lock.redis;
 
-import java.util.UUID;
-import io.distlock.lock.spi.AcquireResult;
-import io.distlock.lock.LockKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisServer;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
+import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
@@ -24,6 +23,7 @@ import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;

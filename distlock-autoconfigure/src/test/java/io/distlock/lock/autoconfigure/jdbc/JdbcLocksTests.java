@@ -143,11 +143,14 @@ class JdbcLocksTests {
 
     @Test
     void missingTableIsNamedWithWhatCreatesIt() {
-        runner.withPropertyValues("distlock.initialize-schema=never", "distlock.jdbc.command-timeout=1m").run(context -> assertThat(
-                        context.getBean(LockEngines.class).engine("").store().ping())
-                .failsWithin(TestTimeout.LIMIT)
-                .withThrowableThat()
-                .withMessageContainingAll("distlock_lock", "distlock.initialize-schema", "schema-h2.sql"));
+        runner.withPropertyValues("distlock.initialize-schema=never", "distlock.jdbc.command-timeout=1m")
+                .run(context -> assertThat(context.getBean(LockEngines.class)
+                                .engine("")
+                                .store()
+                                .ping())
+                        .failsWithin(TestTimeout.LIMIT)
+                        .withThrowableThat()
+                        .withMessageContainingAll("distlock_lock", "distlock.initialize-schema", "schema-h2.sql"));
     }
 
     @Test

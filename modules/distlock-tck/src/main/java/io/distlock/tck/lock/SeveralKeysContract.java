@@ -1,7 +1,7 @@
 package io.distlock.tck.lock;
 
-import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.LEASE;
+import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.granted;
@@ -116,9 +116,8 @@ public interface SeveralKeysContract extends LockStoreContract {
             Owner owner = owner("p1");
             takeTogether(owner, keys, false);
 
-            answer(fixture.store.releaseTogether(List.of(
-                    new GiveUp(keys.get(0), owner, keepFor),
-                    new GiveUp(keys.get(1), owner, Duration.ZERO))));
+            answer(fixture.store.releaseTogether(
+                    List.of(new GiveUp(keys.get(0), owner, keepFor), new GiveUp(keys.get(1), owner, Duration.ZERO))));
 
             fixture.key = keys.get(1);
             granted(fixture.tryOnce(owner("p2")));
