@@ -2,15 +2,18 @@ package io.distlock.txn.messaging;
 
 import io.distlock.txn.Printable;
 import io.distlock.txn.tcc.OutboxTable;
+import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stored format of a branch's messages: ASCII lines of JSON, a {@link Head} followed by one line per message. A listing reads only the
@@ -32,8 +35,8 @@ final class MessageLines {
 
     private static final int ERROR_LENGTH_MAX = 1500;
 
-    private static final JsonMapper JSON =
-            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final JsonMapper JSON = new JsonMapper(
+            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build());
 
     private MessageLines() {}
 
@@ -51,14 +54,18 @@ final class MessageLines {
     }
 
     static String write(StoredMessage message) {
-        ObjectNode line = JSON.createObjectNode()
-                .put("id", message.id())
-                .put("broker", message.broker())
-                .put("template", message.template())
-                .put("destination", message.destination());
-        ObjectNode fields = line.putObject("fields");
-        message.fields().forEach(fields::put);
-        return JSON.writeValueAsString(line) + "\n";
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON.tokenStreamFactory().createGenerator(ObjectWriteContext.empty(), line)) {
+            json.writeStartObject()
+                    .writeStringProperty("id", message.id())
+                    .writeStringProperty("broker", message.broker())
+                    .writeStringProperty("template", message.template())
+                    .writeStringProperty("destination", message.destination())
+                    .writeObjectPropertyStart("fields");
+            message.fields().forEach(json::writeStringProperty);
+            json.writeEndObject().writeEndObject().writeRaw('\n');
+        }
+        return line.toString();
     }
 
     /** Writes at least one message, with its head. */

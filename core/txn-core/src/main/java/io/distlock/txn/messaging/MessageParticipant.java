@@ -46,7 +46,9 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
      */
     public LocalMessages local(UnaryOperator<String> qualifier, RandomGenerator random) {
         HexFormat hex = HexFormat.of();
-        TransactionId id = new TransactionId(hex.toHexDigits(random.nextLong()), hex.toHexDigits(random.nextLong()), 1);
+        byte[] bits = new byte[16];
+        random.nextBytes(bits);
+        TransactionId id = new TransactionId(hex.formatHex(bits, 0, 8), hex.formatHex(bits, 8, 16), 1);
         BranchId branch = new BranchId(id, "1", name());
         return tables.isOrdered()
                 ? new LocalLaneMessages(tables.messages(), qualifier.apply(MessageTable.NAME), relay, branch)

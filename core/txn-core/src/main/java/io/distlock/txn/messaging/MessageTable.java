@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -46,8 +45,8 @@ public final class MessageTable implements MessageStore {
     private static final int ROWS_PER_LISTING = 20_000;
     private static final int ERROR_LENGTH_MAX = 1500;
 
-    private static final String INSERT =
-            "INSERT INTO %s (lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at) VALUES ";
+    private static final String INSERTED_COLUMNS =
+            " (lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at) VALUES ";
     private static final String SCAN =
             """
             SELECT lane, CASE WHEN held OR NOT (%s) THEN 1 WHEN retry_at > %s THEN 2 ELSE 0 END
@@ -333,7 +332,7 @@ public final class MessageTable implements MessageStore {
         long backdated = created == null ? 0 : Long.MIN_VALUE + ChronoUnit.MICROS.between(Instant.EPOCH, created);
         Set<Long> lanes = new LinkedHashSet<>();
         for (List<MessageLine> chunk : chunks(messages)) {
-            String sql = INSERT.formatted(table) + String.join(", ", Collections.nCopies(chunk.size(), values));
+            String sql = "INSERT INTO " + table + INSERTED_COLUMNS + values + (", " + values).repeat(chunk.size() - 1);
             try (PreparedStatement insert = prepare(connection, sql)) {
                 int index = 1;
                 for (MessageLine message : chunk) {

@@ -5,28 +5,30 @@ import io.distlock.lock.VersionManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The attempts that the commits of each thread concern now. Thread-safe. */
 public final class OptimisticAttempts {
 
-    private final ThreadLocal<List<OptimisticAttempt>> current = ThreadLocal.withInitial(ArrayList::new);
+    /** Null instead of empty, because every transaction of the application reads it. */
+    private final ThreadLocal<@Nullable List<OptimisticAttempt>> current = new ThreadLocal<>();
 
     /** Whether an attempt for this resource is under way here, which covers calls inside it. */
     boolean cover(VersionManager manager, LockKey key) {
         List<OptimisticAttempt> attempts = current.get();
-        boolean covered = attempts.stream().anyMatch(attempt -> attempt.isOf(manager, key));
-        removeIfEmpty(attempts);
-        return covered;
+        return attempts != null && attempts.stream().anyMatch(attempt -> attempt.isOf(manager, key));
     }
 
     public boolean areUnderWay() {
-        List<OptimisticAttempt> attempts = current.get();
-        removeIfEmpty(attempts);
-        return !attempts.isEmpty();
+        return current.get() != null;
     }
 
     public void add(OptimisticAttempt attempt) {
         List<OptimisticAttempt> attempts = current.get();
+        if (attempts == null) {
+            attempts = new ArrayList<>();
+            current.set(attempts);
+        }
         if (!attempts.contains(attempt)) {
             attempts.add(attempt);
         }
@@ -34,22 +36,15 @@ public final class OptimisticAttempts {
 
     public void remove(OptimisticAttempt attempt) {
         List<OptimisticAttempt> attempts = current.get();
-        attempts.remove(attempt);
-        removeIfEmpty(attempts);
+        if (attempts != null && attempts.remove(attempt) && attempts.isEmpty()) {
+            current.remove();
+        }
     }
 
     public void forEach(Consumer<OptimisticAttempt> action) {
         List<OptimisticAttempt> attempts = current.get();
-        try {
+        if (attempts != null) {
             List.copyOf(attempts).forEach(action);
-        } finally {
-            removeIfEmpty(attempts);
-        }
-    }
-
-    private void removeIfEmpty(List<OptimisticAttempt> attempts) {
-        if (attempts.isEmpty()) {
-            current.remove();
         }
     }
 }

@@ -51,11 +51,16 @@ public final class SpringTransactionCoordinator implements TransactionCoordinato
         // the engine knows what was bound by hand since
         Optional<Transaction> managed = ThreadTransaction.current()
                 .flatMap(current -> current.engine().engine().current());
-        return managed.isPresent()
-                ? managed
-                : engines.started().stream()
-                        .flatMap(engine -> engine.engine().current().stream())
-                        .findFirst();
+        if (managed.isPresent()) {
+            return managed;
+        }
+        for (RunningEngine engine : engines.started()) {
+            Optional<Transaction> bound = engine.engine().current();
+            if (bound.isPresent()) {
+                return bound;
+            }
+        }
+        return Optional.empty();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +61,15 @@ final class CommitHooks implements BeanPostProcessor {
             }
             return !isCommitting;
         }
+
+        void runActions() {
+            // The flush waits for row locks, and its callbacks can send more messages.
+            if (needsFlush && HAS_JPA && Jpa.flushesAtCommit()) {
+                status.flush();
+            }
+            isCommitting = true;
+            actions.values().forEach(Runnable::run);
+        }
     }
 
     @Override
@@ -74,26 +84,33 @@ final class CommitHooks implements BeanPostProcessor {
 
     /** Whether the transaction of a connection belongs to a manager that reports its commits. */
     boolean observes(ConnectionHolder holder) {
-        return of(holder).isPresent();
+        return of(holder) != null;
     }
 
     /** Returns the connection of the innermost transaction among these; empty if none is observed. */
     Optional<ConnectionHolder> innermost(List<ConnectionHolder> holders) {
-        return transactions()
+        return transactions().stream()
                 .flatMap(transaction -> holders.stream().filter(holder -> holder.equals(transaction.holder)))
                 .findFirst();
     }
 
     /** Whether an inner transaction of another manager has suspended the synchronizations of a connection's transaction. */
     boolean isSuspended(ConnectionHolder holder) {
-        return transactions()
-                .takeWhile(transaction -> !holder.equals(transaction.holder))
-                .anyMatch(transaction -> transaction.status.isNewSynchronization());
+        for (Running transaction : transactions()) {
+            if (holder.equals(transaction.holder)) {
+                return false;
+            }
+            if (transaction.status.isNewSynchronization()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns what is registered for the transaction of a connection. */
-    Stream<Runnable> actionsOf(ConnectionHolder holder) {
-        return of(holder).stream().flatMap(transaction -> transaction.actions.values().stream());
+    Collection<Runnable> actionsOf(ConnectionHolder holder) {
+        Running transaction = of(holder);
+        return transaction == null ? List.of() : transaction.actions.values();
     }
 
     /**
@@ -102,28 +119,38 @@ final class CommitHooks implements BeanPostProcessor {
      * @param afterFlush whether JPA flushes first, which changes the exception that a failed flush causes
      */
     boolean beforeCommit(ConnectionHolder holder, Runnable action, boolean afterFlush) {
-        return of(holder)
-                .map(transaction -> transaction.add(action, action, afterFlush))
-                .orElse(false);
+        Running transaction = of(holder);
+        return transaction != null && transaction.add(action, action, afterFlush);
     }
 
     /** As {@link #beforeCommit}, for the innermost transaction, after the flush and at most once per key. */
     boolean beforeInnermostCommit(Object key, Runnable action) {
-        return transactions()
-                .findFirst()
-                .map(transaction -> transaction.add(key, action, true))
-                .orElse(false);
+        List<Running> transactions = transactions();
+        return !transactions.isEmpty() && transactions.get(0).add(key, action, true);
     }
 
-    private Optional<Running> of(ConnectionHolder holder) {
-        return transactions()
-                .filter(transaction -> holder.equals(transaction.holder))
-                .findFirst();
+    private @Nullable Running of(ConnectionHolder holder) {
+        for (Running transaction : transactions()) {
+            if (holder.equals(transaction.holder)) {
+                return transaction;
+            }
+        }
+        return null;
     }
 
-    private Stream<Running> transactions() {
+    /** Returns the incomplete transactions. Every commit of the application comes here, so it avoids streams. */
+    private List<Running> transactions() {
         Deque<Running> begun = running.get();
-        return begun == null ? Stream.empty() : begun.stream().filter(one -> !one.status.isCompleted());
+        if (begun == null) {
+            return List.of();
+        }
+        List<Running> incomplete = new ArrayList<>(begun.size());
+        for (Running transaction : begun) {
+            if (!transaction.status.isCompleted()) {
+                incomplete.add(transaction);
+            }
+        }
+        return incomplete;
     }
 
     private final class Listener implements TransactionExecutionListener {
@@ -142,17 +169,11 @@ final class CommitHooks implements BeanPostProcessor {
 
         @Override
         public void beforeCommit(TransactionExecution execution) {
-            transactions()
-                    .filter(one -> execution.equals(one.status))
-                    .findFirst()
-                    .ifPresent(transaction -> {
-                        // The flush waits for row locks, and its callbacks can send more messages.
-                        if (transaction.needsFlush && HAS_JPA && Jpa.flushesAtCommit()) {
-                            transaction.status.flush();
-                        }
-                        transaction.isCommitting = true;
-                        transaction.actions.values().forEach(Runnable::run);
-                    });
+            for (Running transaction : transactions()) {
+                if (execution.equals(transaction.status)) {
+                    transaction.runActions();
+                }
+            }
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.distlock.txn.messaging.StoredMessage;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +15,11 @@ final class KafkaFields {
 
     static Map<String, String> of(ProducerRecord<byte[], byte[]> record) {
         Header[] headers = record.headers().toArray();
-        StoredMessage.requireStorable(
-                record.topic(),
-                length(record.key())
-                        + length(record.value())
-                        + Stream.of(headers)
-                                .mapToLong(header -> length(header.value()))
-                                .sum());
+        long bytes = length(record.key()) + length(record.value());
+        for (Header header : headers) {
+            bytes += length(header.value());
+        }
+        StoredMessage.requireStorable(record.topic(), bytes);
         Map<String, String> fields = new HashMap<>();
         put(fields, StoredMessage.KEY, record.key());
         put(fields, "value", record.value());

@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -55,11 +56,12 @@ final class LocalOutbox {
             throw tooLate();
         }
         try {
-            Optional<Completion> known = TransactionSynchronizationManager.getSynchronizations().stream()
-                    .filter(Completion.class::isInstance)
-                    .map(Completion.class::cast)
-                    .findFirst();
-            return (known.isPresent() ? known.get() : begin()).add(serializer);
+            for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
+                if (known instanceof Completion completion) {
+                    return completion.add(serializer);
+                }
+            }
+            return begin().add(serializer);
         } catch (SQLException e) {
             throw notStored(e);
         }
@@ -93,7 +95,8 @@ final class LocalOutbox {
         if (!reachable.isEmpty()) {
             ConnectionHolder holder = choose(List.copyOf(reachable.keySet()));
             UnaryOperator<String> names = Objects.requireNonNull(reachable.get(holder));
-            return suspendedCompletion(holder).orElseGet(() -> begin(holder, outbox.localMessages(names)));
+            Completion suspended = suspendedCompletion(holder);
+            return suspended != null ? suspended : begin(holder, outbox.localMessages(names));
         }
         if (others.isEmpty()) {
             throw new IllegalStateException(
@@ -120,12 +123,13 @@ final class LocalOutbox {
     }
 
     /** Finds the earlier messages of a transaction whose synchronizations another manager has suspended. */
-    private Optional<Completion> suspendedCompletion(ConnectionHolder holder) {
-        return hooks.actionsOf(holder)
-                .filter(Completion.class::isInstance)
-                .map(Completion.class::cast)
-                .filter(completion -> completion.awaitsWrite)
-                .findFirst();
+    private @Nullable Completion suspendedCompletion(ConnectionHolder holder) {
+        for (Runnable action : hooks.actionsOf(holder)) {
+            if (action instanceof Completion completion && completion.awaitsWrite) {
+                return completion;
+            }
+        }
+        return null;
     }
 
     private Completion begin(ConnectionHolder holder, LocalMessages messages) {

@@ -56,11 +56,13 @@ final class MessageBrokers implements MessageSender {
     }
 
     private MessageBroker<?> brokerOf(StoredMessage message) {
-        return brokers.stream()
-                .filter(broker -> broker.name().equals(message.broker()))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "The library for '%s' is not on the class path. %s".formatted(message.broker(), REMEDY)));
+        for (MessageBroker<?> broker : brokers) {
+            if (broker.name().equals(message.broker())) {
+                return broker;
+            }
+        }
+        throw new IllegalStateException(
+                "The library for '%s' is not on the class path. %s".formatted(message.broker(), REMEDY));
     }
 
     private static <M extends OutgoingMessage> StoredMessage serialize(

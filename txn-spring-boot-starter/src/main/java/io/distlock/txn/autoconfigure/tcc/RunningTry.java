@@ -16,10 +16,12 @@ public record RunningTry(Transaction transaction) implements TransactionSynchron
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             return Optional.empty();
         }
-        return TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(RunningTry.class::isInstance)
-                .map(marker -> ((RunningTry) marker).transaction())
-                .findFirst();
+        for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
+            if (known instanceof RunningTry marker) {
+                return Optional.of(marker.transaction());
+            }
+        }
+        return Optional.empty();
     }
 
     void register() {
