@@ -1,6 +1,7 @@
 package io.distlock.benchmarks.messages;
 
 import io.distlock.benchmarks.measure.Comparison;
+import io.distlock.benchmarks.measure.JitWarmUp;
 import io.distlock.benchmarks.measure.Measurement;
 import io.distlock.benchmarks.measure.PostgresCpu;
 import io.distlock.benchmarks.measure.Reading;
@@ -33,6 +34,9 @@ public record Messages(int drained) implements Subject {
     private static final String FAR = "broker %d ms away".formatted(Broker.FAR_LATENCY.toMillis());
     private static final String BACKLOG = "backlog";
     private static final String DRAIN = "drain";
+
+    /** Two threads leave CPU time to the compiler. The full load then reaches the code that only contention uses. */
+    private static final List<Integer> WARM_UP_THREADS = List.of(2, Workloads.THREADS);
 
     /** For the workloads that take long. Under load, Modulith is faster with a blocking send. */
     private static final List<Contender> FASTEST =
@@ -71,8 +75,13 @@ public record Messages(int drained) implements Subject {
     private static void compareNear(Comparison rates, Shops shops, Workloads workloads) throws Exception {
         List<Contender> all = List.of(Contender.values());
         try (Running running = new Running(all, shops::withNearBroker)) {
-            run(rates, MANY_THREADS, RATE, all, sustained(workloads, running, Workloads.THREADS));
-            Comparison warm = rates.includes(MANY_THREADS) ? rates.withWarmUp(Duration.ZERO) : rates;
+            for (int threads : WARM_UP_THREADS) {
+                JitWarmUp.run(
+                        rates,
+                        all.stream().map(sustained(workloads, running, threads)).toList());
+            }
+            Comparison warm = rates.withWarmUp(Duration.ZERO);
+            run(warm, MANY_THREADS, RATE, all, sustained(workloads, running, Workloads.THREADS));
             run(warm, ONE_THREAD, RATE, all, sustained(workloads, running, 1));
             run(
                     warm.reportingTo("messages-latency"),
