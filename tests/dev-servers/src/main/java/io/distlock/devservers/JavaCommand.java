@@ -23,6 +23,7 @@ public record JavaCommand(String mainClass, String classPath, List<String> optio
     private static final List<String> SHORT_LIVED = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-XX:MetaspaceSize=256m", // avoids full collections while classes are loaded
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 

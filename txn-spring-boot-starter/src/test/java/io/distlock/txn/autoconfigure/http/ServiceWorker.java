@@ -71,7 +71,7 @@ public final class ServiceWorker {
                 .getCodeSource()
                 .getLocation()
                 .getPath()
-                .contains("/target/released/");
+                .contains("/distlock/released/");
     }
 
     private static void run(Entries entries, String id, CompletableFuture<Boolean> commit) {
