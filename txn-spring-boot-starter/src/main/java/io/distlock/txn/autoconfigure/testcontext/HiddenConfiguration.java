@@ -8,7 +8,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -45,7 +45,8 @@ final class HiddenConfiguration {
             return found.length < 2
                     ? Stream.empty()
                     : loader.load(file, found[1]).stream()
-                            .map(document -> new Binder(ConfigurationPropertySources.from(document)));
+                            .flatMap(document -> Stream.ofNullable(ConfigurationPropertySource.from(document)))
+                            .map(Binder::new);
         } catch (IOException | RuntimeException e) {
             // The test does not use this file, which may be a template that only the build completes.
             logger.debug("Cannot read the hidden " + file, e);
