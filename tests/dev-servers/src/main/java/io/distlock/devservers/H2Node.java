@@ -2,6 +2,7 @@ package io.distlock.devservers;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.h2.engine.Database;
@@ -53,7 +54,7 @@ final class H2Node implements DatabaseNode {
 
     /**
      * Disconnects the clients first, so that each session ends on its own thread. H2's server would close them in the middle of a statement,
-     * which corrupts the counters of its store.
+     * which corrupts the counters of its store. Then shuts the database down gracefully, because H2 does not guarantee that commits survive a crash.
      */
     @Override
     public void stop() {
@@ -64,8 +65,10 @@ final class H2Node implements DatabaseNode {
             Database database = ((SessionLocal) last.getSession()).getDatabase();
             Await.until("the sessions of H2 have ended", START_LIMIT, () -> database.getSessionCount() == 1);
             server.stop();
-            database.getStore().sync();
-            database.shutdownImmediately();
+            try (last;
+                    Statement statement = last.createStatement()) {
+                statement.execute("SHUTDOWN");
+            }
         } catch (SQLException e) {
             throw new DevServerException("H2 did not stop", e);
         }
