@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import io.distlock.txn.autoconfigure.http.CallDeadline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.StreamingHttpOutputMessage;
@@ -20,19 +22,29 @@ import org.springframework.util.StreamUtils;
 
 /**
  * Sends calls through any request factory. Another thread waits for the response, because a factory takes no timeout for a single request,
- * and socket reads ignore interrupts. Thread-safe.
+ * and socket reads ignore interrupts. A call that exceeds its timeout always fails with {@link HttpTimeoutException}. Thread-safe.
  */
 public record FactoryCallSender(ClientHttpRequestFactory factory, Executor threads) implements CallSender {
 
     @Override
     public ClientHttpResponse send(HttpRequest request, byte[] body, Duration timeout) throws IOException {
         ClientHttpRequest copy = copy(request, body);
-        FutureTask<ClientHttpResponse> exchange = new FutureTask<>(() -> exchange(copy));
+        CallDeadline deadline = CallDeadline.after(timeout);
+        FutureTask<ClientHttpResponse> exchange = new FutureTask<>(() -> {
+            try {
+                return exchange(copy);
+            } catch (IOException | RuntimeException e) {
+                if (deadline.hasPassed()) {
+                    throw timedOut(timeout, e);
+                }
+                throw e;
+            }
+        });
         threads.execute(exchange);
         try {
             return exchange.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new HttpTimeoutException("No complete response within %d ms".formatted(timeout.toMillis()));
+            throw timedOut(timeout, null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("Request was interrupted", e);
@@ -63,6 +75,15 @@ public record FactoryCallSender(ClientHttpRequestFactory factory, Executor threa
             copy.getBody().write(body);
         }
         return copy;
+    }
+
+    private static HttpTimeoutException timedOut(Duration timeout, @Nullable Exception lateFailure) {
+        HttpTimeoutException timedOut =
+                new HttpTimeoutException("No complete response within %d ms".formatted(timeout.toMillis()));
+        if (lateFailure != null) {
+            timedOut.addSuppressed(lateFailure);
+        }
+        return timedOut;
     }
 
     private static ClientHttpResponse exchange(ClientHttpRequest request) throws IOException {

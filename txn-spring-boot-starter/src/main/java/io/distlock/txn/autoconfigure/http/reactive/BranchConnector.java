@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.http.reactive;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.CallTransports;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.springframework.core.io.buffer.DataBuffer;
@@ -48,9 +47,8 @@ public record BranchConnector(ClientHttpConnector delegate, CallTransports<Clien
 
         @Override
         public Flux<DataBuffer> getBody() {
-            return super.getBody()
-                    .takeUntilOther(Mono.delay(left)
-                            .then(Mono.error(() -> new HttpTimeoutException("The response body timed out"))));
+            Flux<DataBuffer> body = super.getBody();
+            return Flux.defer(() -> ResponseTimer.start(left).limitBody(body));
         }
     }
 }

@@ -94,8 +94,9 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                     call.writes().ifPresent(writes -> headers.set(RemoteHeaders.WRITES, writes));
                 })
                 .build();
-        return next.exchange(withContext)
-                .timeout(call.timeout())
+        Mono<ClientResponse> exchange = next.exchange(withContext);
+        return ResponseTimer.start(call.timeout())
+                .limitHeaders(exchange)
                 .doOnNext(response -> call.responded(
                         response.statusCode().value(),
                         response.headers().header(RemoteHeaders.ANSWER),

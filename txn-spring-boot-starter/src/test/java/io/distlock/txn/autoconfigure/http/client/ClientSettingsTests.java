@@ -4,6 +4,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.ORDER;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.calling;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,6 +28,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,19 +80,19 @@ class ClientSettingsTests {
         "REST_CLIENT, distlock.txn.http.targets.stock.read-timeout",
         "WEB_CLIENT, distlock.txn.http.targets.stock.read-timeout"
     })
+    @Timeout(value = 2, unit = MINUTES)
     void readTimeoutEndsACallBeforeTheDeadline(Client client, String property) {
         calling(stock).withPropertyValues(property + "=100ms").run(context -> {
             Runnable call = client.post(context, stock.url() + "/silent");
 
-            // Awaitility bounds a call that the timeout does not end
-            await().atMost(TestTimeout.LIMIT)
-                    .untilAsserted(() -> assertThat(inTransaction(context, ORDER.withTimeout(TestTimeout.NEVER), call))
-                            .hasStackTraceContaining("TimeoutException"));
+            assertThat(inTransaction(context, ORDER.withTimeout(TestTimeout.NEVER), call))
+                    .hasStackTraceContaining("TimeoutException");
         });
     }
 
     @ParameterizedTest
     @CsvSource({"jdk, /silent", "jdk, /endless", "simple, /silent", "simple, /endless"})
+    @Timeout(value = 2, unit = MINUTES)
     void timeoutOfACallAppliesToAnyRequestFactory(String factory, String path) {
         calling(stock)
                 .withPropertyValues(
@@ -99,9 +101,8 @@ class ClientSettingsTests {
                 .run(context -> {
                     Runnable call = Client.REST_CLIENT.post(context, stock.url() + path);
 
-                    // The socket has the same timeout, which comes first if the calling thread is paused.
-                    await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(inTransaction(context, call))
-                            .hasCauseInstanceOf(HttpTimeoutException.class));
+                    assertThat(inTransaction(context, ORDER.withTimeout(TestTimeout.NEVER), call))
+                            .hasCauseInstanceOf(HttpTimeoutException.class);
                 });
     }
 
