@@ -12,10 +12,16 @@ import io.distlock.txn.remote.BranchCommand.Kind;
 import io.distlock.txn.spi.BranchStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,13 +39,14 @@ class SlowStoreCommandTests {
     private static final int SENDER_THREADS = 32;
 
     private final ExecutorService sender = Executors.newFixedThreadPool(SENDER_THREADS);
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ThreadPoolExecutor threads = (ThreadPoolExecutor) Executors.newCachedThreadPool();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ManualTimer alarms = new ManualTimer();
     private final CompletableFuture<Boolean> connection = new CompletableFuture<>();
     private final FakeParticipant stock = new FakeParticipant("stock");
     private final FakeParticipant bonus = new FakeParticipant("bonus");
     private final ParticipantCalls calls =
-            new ParticipantCalls(List.of(stock, bonus), threads, timer, TestTimeout.NEVER);
+            new ParticipantCalls(List.of(stock, bonus), threads, alarms, TestTimeout.NEVER);
     private final BranchOrders orders =
             new BranchOrders(calls, new IncomingCalls(RemoteOptions.of("inventory")), () -> 0);
     private final String delivery =
@@ -51,6 +58,7 @@ class SlowStoreCommandTests {
         sender.shutdownNow();
         threads.shutdownNow();
         timer.shutdownNow();
+        alarms.shutdownNow();
     }
 
     @ParameterizedTest
@@ -63,20 +71,25 @@ class SlowStoreCommandTests {
                 IntStream.range(0, COMMANDS).mapToObj(i -> send(kind, i)).toList();
 
         await().atMost(TestTimeout.LIMIT)
+                .until(() -> IntStream.range(0, COMMANDS).allMatch(i -> stock.status(branch(i)) == status));
+        alarms.expireShortDelays();
+
+        await().atMost(TestTimeout.LIMIT)
                 .until(() ->
                         responses.stream().filter(CompletableFuture::isDone).count() == COMMANDS - WAITING_MAX);
         assertThat(responses)
                 .filteredOn(CompletableFuture::isDone)
                 .allMatch(response -> response.join() == BranchOutcome.UNFINISHED);
-        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
-            for (int i = 0; i <= COMMANDS; i++) { // retried, because a busy machine makes every store slow
-                assertThat(Services.await(send(kind, i))).isEqualTo(BranchOutcome.UNFINISHED);
-            }
-            assertThat(stock.branches.values()).containsOnly(status);
-        });
+        for (int i = 0; i <= COMMANDS; i++) {
+            assertThat(Services.await(send(kind, i))).isEqualTo(BranchOutcome.UNFINISHED);
+        }
+        assertThat(stock.branches.values()).containsOnly(status);
 
         connection.complete(true);
-        await().atMost(TestTimeout.LIMIT).until(() -> Services.await(send(kind, COMMANDS)) == outcome);
+        responses.forEach(Services::await);
+        // The thread of the waiting read can return its permit after the response.
+        await().atMost(TestTimeout.LIMIT).until(() -> threads.getActiveCount() == 0);
+        assertThat(Services.await(send(kind, COMMANDS))).isEqualTo(outcome);
     }
 
     @Test
@@ -114,5 +127,28 @@ class SlowStoreCommandTests {
     private BranchId branch(int number) {
         return new BranchId(
                 new TransactionId("00000000000000c0", "00000000000000c1", number + 1L), delivery + ".1", "stock");
+    }
+
+    /** Runs tasks only on request, so that a pause does not make a store slow. */
+    private static final class ManualTimer extends ScheduledThreadPoolExecutor {
+
+        private final Queue<Runnable> shortDelays = new ConcurrentLinkedQueue<>();
+
+        ManualTimer() {
+            super(1);
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            ScheduledFuture<?> scheduled = super.schedule(task, TestTimeout.NEVER.toNanos(), TimeUnit.NANOSECONDS);
+            if (unit.toNanos(delay) < TestTimeout.NEVER.toNanos()) {
+                shortDelays.add((Runnable) scheduled);
+            }
+            return scheduled;
+        }
+
+        void expireShortDelays() {
+            shortDelays.forEach(Runnable::run);
+        }
     }
 }

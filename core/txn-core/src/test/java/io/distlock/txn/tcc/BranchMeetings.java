@@ -179,10 +179,7 @@ abstract class BranchMeetings {
         assertThatThrownBy(() -> impatient.rollback(branch)).isInstanceOf(LocalTransactionException.class);
         goOn.countDown();
         end(attempt);
-        Awaitility.await() // the short timeout can also expire on a busy machine
-                .atMost(WAIT_MAX)
-                .ignoreExceptionsInstanceOf(LocalTransactionException.class)
-                .untilAsserted(() -> impatient.rollback(branch));
+        rollback();
 
         assertThat(steps()).containsExactly("try", "cancel");
     }

@@ -21,8 +21,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.XAConnection;
@@ -31,6 +31,11 @@ import org.junit.jupiter.api.Test;
 
 /** PostgreSQL, which lets a session go at prepare and tells of errors late, and H2, which does neither. */
 class PostgresXaDatabasesIT extends XaDatabasesTests {
+
+    /** Expires when a test skips this time. Shorter than the timeout of a call to a participant. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String SLEEPING = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
 
     @Test
     void withoutTheInternalApiOfTheDriverWorkCommitsAndAnIgnoredErrorRollsBack() throws Exception {
@@ -91,18 +96,28 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
             if (logInOrders) {
                 databases.startWithLogInOrders();
             }
-            for (String work : List.of("select 1", "select pg_sleep(600)")) {
-                insertBeforeTheDeadline(9);
+            manager().setTransactionTimeout((int) TIMEOUT.toSeconds());
+            for (boolean inStatement : new boolean[] {false, true}) {
+                manager().begin();
+                orders.execute("insert into entry (id) values (9)");
                 CompletableFuture<Void> other = CompletableFuture.runAsync(() -> insertElsewhere(9));
-                if (work.contains("sleep")) {
-                    assertThatExceptionOfType(SQLException.class).isThrownBy(() -> orders.execute(work));
+                Awaitility.await()
+                        .atMost(TestTimeout.LIMIT)
+                        .until(() -> databases.server().waitingSessions() > 0);
+                if (inStatement) {
+                    CompletableFuture<Void> deadline = passDeadlineOnce(() -> databases.ask(SLEEPING) > 0);
+                    assertThatExceptionOfType(SQLException.class)
+                            .isThrownBy(() -> orders.execute("select pg_sleep(600)"));
+                    deadline.get(TestTimeout.SECONDS, TimeUnit.SECONDS);
+                } else {
+                    databases.rig().skip(TIMEOUT);
                 }
 
-                other.get(60, TimeUnit.SECONDS);
+                other.get(TestTimeout.SECONDS, TimeUnit.SECONDS);
 
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(() -> orders.execute("select 1"))
-                        .withMessageMatching(".*was cut off.* its timeout of [0-9]+000 ms.*");
+                        .withMessageMatching(".*was cut off.* its timeout of 60000 ms.*");
                 assertThatExceptionOfType(RollbackException.class)
                         .isThrownBy(() -> manager().commit())
                         .withMessageContaining("was not decided within its timeout");
@@ -113,19 +128,11 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
         manager().setTransactionTimeout(0);
     }
 
-    /** With longer timeouts where the machine is slow. */
-    private void insertBeforeTheDeadline(int id) throws Exception {
-        for (int seconds = 1; ; seconds *= 2) {
-            manager().setTransactionTimeout(seconds);
-            manager().begin();
-            try {
-                orders.execute("insert into entry (id) values (%d)".formatted(id));
-                return;
-            } catch (SQLException e) {
-                manager().rollback();
-                assertThat(seconds).isLessThan(30);
-            }
-        }
+    private CompletableFuture<Void> passDeadlineOnce(Callable<Boolean> state) {
+        return CompletableFuture.runAsync(() -> {
+            Awaitility.await().atMost(TestTimeout.LIMIT).until(state);
+            databases.rig().skip(TIMEOUT);
+        });
     }
 
     private void insertElsewhere(int id) {
@@ -224,16 +231,17 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
         databases.insertInBoth(35);
         manager().commit(); // so that connections stand
 
-        manager().begin(TransactionOptions.of("hangs").withTimeout(Duration.ofSeconds(4)));
+        manager().begin(TransactionOptions.of("hangs").withTimeout(TIMEOUT));
         databases.insertInBoth(36);
         Transaction transaction = manager().getTransaction().transaction();
         proxy.pause(TcpProxy.Direction.TO_CLIENT);
-        CompletableFuture<Void> healing = CompletableFuture.runAsync(() -> {
-            Awaitility.await()
-                    .atMost(TestTimeout.LIMIT)
-                    .until(() -> transaction.rollbackCause().isPresent() && orders.connectionsInUse() == 0);
-            proxy.resume();
-        });
+        CompletableFuture<Void> healing = passDeadlineOnce(() -> databases.prepared() > 0)
+                .thenRunAsync(() -> {
+                    Awaitility.await()
+                            .atMost(TestTimeout.LIMIT)
+                            .until(() -> transaction.rollbackCause().isPresent() && orders.connectionsInUse() == 0);
+                    proxy.resume();
+                });
 
         assertThatExceptionOfType(RollbackException.class)
                 .isThrownBy(() -> manager().commit());

@@ -17,9 +17,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.SplittableRandom;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** An engine with JTA over it, and recovery that only makes the passes that it is asked for. */
 final class XaRig implements AutoCloseable {
@@ -30,6 +33,7 @@ final class XaRig implements AutoCloseable {
     final ParticipantCalls calls;
     private final Recovery recovery;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(2);
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final ExecutorService threads = Executors.newFixedThreadPool(16);
 
     XaRig(DecisionLog log, Collection<? extends TransactionParticipant> participants) {
@@ -55,7 +59,7 @@ final class XaRig implements AutoCloseable {
         EngineSetup setup = EngineSetup.of(
                         log,
                         calls,
-                        new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SplittableRandom(3)),
+                        new EngineRuntime(timer, this::nanoTime, InstantSource.system(), new SplittableRandom(3)),
                         EngineOptions.of("rig").withRetry(Duration.ofMillis(10), Duration.ofMillis(50)))
                 .withProbe(probe);
         engine = new TransactionEngine(setup);
@@ -66,6 +70,20 @@ final class XaRig implements AutoCloseable {
 
     RecoveryReport recover() {
         return recovery.pass().toCompletableFuture().join();
+    }
+
+    /** Advances the clock of the engine, and starts the scheduled tasks that are due within this time. Later tasks keep their delay. */
+    void skip(Duration time) {
+        skippedNanos.addAndGet(time.toNanos());
+        for (Runnable task : timer.getQueue()) {
+            if (((Delayed) task).getDelay(TimeUnit.NANOSECONDS) <= time.toNanos() && timer.remove(task)) {
+                timer.execute(task);
+            }
+        }
+    }
+
+    private long nanoTime() {
+        return System.nanoTime() + skippedNanos.get();
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +39,10 @@ class BlockedStatementsIT {
     private final DruidDataSource pool = new DruidDataSource();
     private final JdbcDecisionLog log = JdbcDecisionLog.create(pool, "test", OPTIONS);
 
+    /** Runs the steps that must succeed, for which the short step timeout could expire. */
+    private final JdbcDecisionLog patient =
+            JdbcDecisionLog.create(pool, "patient", OPTIONS.withTimeouts(TestTimeout.NEVER, TestTimeout.LIMIT));
+
     @BeforeEach
     void configure() {
         DecisionLogSchema.create(InitiatorTests.DATA_SOURCE, OPTIONS.tablePrefix());
@@ -55,6 +58,7 @@ class BlockedStatementsIT {
     @AfterEach
     void close() {
         log.close();
+        patient.close();
         pool.close();
     }
 
@@ -62,7 +66,7 @@ class BlockedStatementsIT {
     @ValueSource(strings = {"", "wall"})
     void lockedTablesLeaveNoWaitingSessions(String filters) throws SQLException {
         pool.setFilters(filters);
-        Incarnation incarnation = retry(log::incarnation);
+        Incarnation incarnation = await(patient.incarnation());
         DecisionRecord commit = Records.commit(Records.transaction(incarnation, 1));
         try (JdbcDecisionLog starting = JdbcDecisionLog.create(pool, "starting", OPTIONS);
                 Connection migration = lockTables()) {
@@ -82,12 +86,12 @@ class BlockedStatementsIT {
             migration.rollback();
         }
 
-        assertThat(retry(() -> log.commit(commit))).isEqualTo(new CommitResult.Decided(commit));
+        assertThat(await(patient.commit(commit))).isEqualTo(new CommitResult.Decided(commit));
     }
 
     @Test
     void lockedTablesDoNotBlockAnInitiator() throws SQLException {
-        DecisionRecord commit = Records.commit(Records.transaction(retry(log::incarnation), 1));
+        DecisionRecord commit = Records.commit(Records.transaction(await(patient.incarnation()), 1));
         try (Connection initiator = pool.getConnection();
                 Connection migration = lockTables()) {
             initiator.setNetworkTimeout(Runnable::run, (int) TestTimeout.LIMIT.toMillis());
@@ -105,7 +109,7 @@ class BlockedStatementsIT {
 
     @Test
     void lockedOwnerRowLeavesNoWaitingCommit() throws SQLException {
-        DecisionRecord commit = Records.commit(Records.transaction(retry(log::incarnation), 1));
+        DecisionRecord commit = Records.commit(Records.transaction(await(patient.incarnation()), 1));
         try (Connection blocking = InitiatorTests.DATA_SOURCE.getConnection()) {
             blocking.setAutoCommit(false);
             execute(blocking, "SELECT 1 FROM blocked_owner FOR UPDATE");
@@ -135,13 +139,5 @@ class BlockedStatementsIT {
                 assertThat(SharedDatabase.query(observer, running)).isEqualTo("0");
             });
         }
-    }
-
-    /** The short step timeout can expire on a busy machine. */
-    private static <T> T retry(Callable<CompletionStage<T>> step) {
-        return Awaitility.await()
-                .atMost(TestTimeout.LIMIT)
-                .ignoreExceptions()
-                .until(() -> await(step.call()), result -> true);
     }
 }

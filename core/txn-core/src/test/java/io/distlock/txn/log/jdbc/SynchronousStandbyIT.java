@@ -58,17 +58,13 @@ class SynchronousStandbyIT {
         PGSimpleDataSource dataSource = withoutStandby();
         JdbcDecisionLogOptions options =
                 InitiatorTests.PATIENT.withTimeouts(Duration.ofSeconds(3), Duration.ofMillis(300));
-        try (JdbcDecisionLog log = JdbcDecisionLog.create(dataSource, "test", options)) {
-            Incarnation incarnation = Awaitility.await()
-                    .atMost(TestTimeout.LIMIT)
-                    .ignoreExceptions()
-                    .until(() -> await(log.incarnation()), opened -> true);
+        try (JdbcDecisionLog patient = JdbcDecisionLog.create(withoutStandby(), "test", InitiatorTests.PATIENT);
+                JdbcDecisionLog log = JdbcDecisionLog.create(dataSource, "test", options)) {
+            Incarnation incarnation = await(patient.incarnation());
             dataSource.setOptions("-c synchronous_commit=on");
             dataSource.setQueryTimeout(1);
 
             awaitUnknown(log.commit(Records.commit(Records.transaction(incarnation, 1))), "");
-
-            dataSource.setOptions("-c synchronous_commit=local"); // closing the log writes
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.consensus.Register;
+import io.distlock.consensus.engine.PaxosOptions;
 import io.distlock.devservers.RedisNode;
 import io.distlock.devservers.RedisOptions;
 import io.distlock.devservers.RedisServers;
@@ -24,11 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -87,10 +86,12 @@ class QuorumDecisionLogFaultsIT {
 
     @Test
     void lossOfTheMajorityIsUnknownAndPasses() {
-        DecisionLog log = open(acceptors.open(Acceptors.BRISK), LEASE, timer);
-        Incarnation own = awaitKnownOutcome(log::incarnation);
+        // Killed servers fail each attempt at once, so the number of attempts ends an operation, and no timeout.
+        PaxosOptions fewAttempts = Acceptors.PATIENT.withAttemptsMax(10).withBackOffMax(Duration.ofMillis(50));
+        DecisionLog log = open(acceptors.open(fewAttempts), LEASE, timer);
+        Incarnation own = await(log.incarnation());
         DecisionRecord before = commitOf(transaction(own, 1));
-        awaitKnownOutcome(() -> log.commit(before));
+        await(log.commit(before));
         servers.node(0).kill();
         servers.node(1).kill();
 
@@ -103,11 +104,13 @@ class QuorumDecisionLogFaultsIT {
         LOGGER.log(System.Logger.Level.INFO, "unknown after {0} ms", tookMillis);
         servers.node(0).restart();
         servers.node(1).restart();
-        Awaitility.await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(
-                        await(log.commit(commit)))
-                .isEqualTo(new CommitResult.Decided(commit)));
-        assertThat(awaitKnownOutcome(log::incarnation)).isEqualTo(own);
-        assertThat(awaitKnownOutcome(() -> log.read(before.transaction()))).contains(before);
+        Awaitility.await("reconnection")
+                .atMost(TestTimeout.LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(() -> await(log.ping()));
+        assertThat(await(log.commit(commit))).isEqualTo(new CommitResult.Decided(commit));
+        assertThat(await(log.incarnation())).isEqualTo(own);
+        assertThat(await(log.read(before.transaction()))).contains(before);
     }
 
     @Test
@@ -152,21 +155,15 @@ class QuorumDecisionLogFaultsIT {
         assertThat(rounds).isLessThan(100);
     }
 
-    /** Repeats an idempotent call, as a coordinator does: a pause of the machine can exceed a short timeout. */
-    private static <T> T awaitKnownOutcome(Supplier<CompletionStage<T>> call) {
-        return Awaitility.await()
-                .atMost(TestTimeout.LIMIT)
-                .ignoreExceptionsMatching(failure -> failure.getCause() instanceof DecisionLogException)
-                .until(() -> await(call.get()), any -> true);
-    }
-
     private DecisionLog open(Duration lease) {
         return open(acceptors.open(), lease, timer);
     }
 
     private DecisionLog open(Register registers, Duration lease, ScheduledExecutorService heart) {
         DecisionLog log = QuorumDecisionLog.create(
-                registers, QuorumDecisionLogOptions.of("test").withLease(lease), heart);
+                registers,
+                QuorumDecisionLogOptions.of("test").withLease(lease).withStepTimeout(TestTimeout.LIMIT),
+                heart);
         opened.add(log);
         return log;
     }
