@@ -17,6 +17,8 @@ import io.distlock.consensus.paxos.Reply;
 import io.distlock.consensus.paxos.Request;
 import io.distlock.consensus.spi.AcceptorNode;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.simulation.Simulation;
+import io.distlock.simulation.VirtualProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -136,21 +138,28 @@ class PaxosRegisterTests {
 
     @Test
     void unansweredAcceptIsUnknownAndFoundOutByRepeating() {
-        PaxosRegister hasty = newRegister(register.configuration(), HASTY);
-        nodes.forEach(node -> node.hears = request -> !(request instanceof Request.Accept));
+        // In virtual time, a pause cannot end the operation before it has proposed its value.
+        Simulation simulation = Simulation.withSeed(1);
+        VirtualProcess process = simulation.process("proposer");
+        PaxosRuntime virtual =
+                new PaxosRuntime(process.scheduler(), process::nanoTime, process, simulation.newRandom());
+        List<Deaf> acceptors = Stream.of("a", "b", "c")
+                .map(name -> new Deaf(new MemoryAcceptorNode(name, process)))
+                .toList();
+        Configuration group =
+                run(simulation, new PaxosCluster("g", List.copyOf(acceptors), OPTIONS, virtual).bootstrap());
+        PaxosRegister hasty = new PaxosRegister(List.copyOf(acceptors), group, HASTY, virtual);
+        PaxosRegister other = new PaxosRegister(List.copyOf(acceptors), group, OPTIONS, virtual);
+        acceptors.forEach(node -> node.hears = request -> !(request instanceof Request.Accept));
 
-        // After a pause, the operation can time out before it has proposed anything.
-        RegisterResult first = Awaitility.await()
-                .atMost(TestTimeout.LIMIT)
-                .until(
-                        () -> await(hasty.compareAndSet(KEY, Optional.empty(), Optional.of("a"))),
-                        result -> !(result instanceof NotApplied));
-        nodes.forEach(node -> node.hears = request -> true);
+        RegisterResult first = run(simulation, hasty.compareAndSet(KEY, Optional.empty(), Optional.of("a")));
+        acceptors.forEach(node -> node.hears = request -> true);
 
         assertThat(first).isInstanceOfSatisfying(Unknown.class, unknown -> {
             assertThat(unknown.request().proposedAt()).isPositive();
-            assertThat(value(register.compareAndSet(unknown.request(), KEY, Optional.empty(), Optional.of("a"))))
-                    .contains("a");
+            assertThat(run(simulation, other.compareAndSet(unknown.request(), KEY, Optional.empty(), Optional.of("a"))))
+                    .isInstanceOfSatisfying(
+                            Chosen.class, chosen -> assertThat(chosen.value()).contains("a"));
         });
     }
 
@@ -291,6 +300,12 @@ class PaxosRegisterTests {
         return stage.toCompletableFuture()
                 .orTimeout(TestTimeout.SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    private static <T> T run(Simulation simulation, CompletionStage<T> stage) {
+        CompletableFuture<T> result = stage.toCompletableFuture();
+        assertThat(simulation.runUntil(result::isDone, TestTimeout.LIMIT)).isTrue();
+        return result.join();
     }
 
     private static Optional<String> increment(Optional<String> found) {

@@ -128,20 +128,17 @@ class ConsensusAutoConfigurationTests {
 
     @Test
     void failFastEndsTheStartWithoutMajority() {
-        ApplicationContextRunner impatient = memory.withPropertyValues(
-                "distlock.consensus.fail-fast=true",
-                "distlock.consensus.timeout=200ms",
-                "distlock.consensus.round-timeout=100ms");
-
-        // A node that misses the short round is reported as away instead of empty.
-        Awaitility.await()
-                .pollInSameThread()
-                .atMost(TestTimeout.LIMIT)
-                .untilAsserted(() -> impatient.run(context -> assertThat(context)
+        // Equal timeouts allow one round, which ends as soon as all nodes have responded.
+        memory.withPropertyValues(
+                        "distlock.consensus.fail-fast=true",
+                        "distlock.consensus.timeout=2m",
+                        "distlock.consensus.round-timeout=2m",
+                        "distlock.consensus.command-timeout=2m")
+                .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
                         .isInstanceOf(GroupUnavailableException.class)
-                        .hasMessageContainingAll("orders", "b is empty")));
+                        .hasMessageContainingAll("orders", "b is empty"));
     }
 
     @Test
