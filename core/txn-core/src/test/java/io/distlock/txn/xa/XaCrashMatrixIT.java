@@ -23,6 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import javax.sql.DataSource;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,7 +81,7 @@ class XaCrashMatrixIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void freshProcessFinishesWhatTheDeadLeft(boolean riding) throws SQLException {
+    void freshProcessFinishesWhatTheDeadLeft(boolean riding) throws Exception {
         String prefix = riding ? "riding" : "quorate";
         create(prefix + "_debit");
         create(prefix + "_credit");
@@ -97,6 +100,11 @@ class XaCrashMatrixIT {
             victim.send("die", point);
         });
         victims.values().forEach(WorkerProcess::awaitEnd);
+        if (riding) {
+            expireLeases(prefix);
+        } else {
+            expireSessions(prefix);
+        }
 
         WorkerProcess fresh = launch(prefix, "fresh", riding);
         fresh.awaitReady();
@@ -113,6 +121,24 @@ class XaCrashMatrixIT {
         fresh.send("load", "after", 3);
         fresh.await("loaded", "after");
         workers.forEach(WorkerProcess::close);
+    }
+
+    /** Skips the wait for the leases of the dead workers. Leases are long, so that none expires during a pause. */
+    private static void expireLeases(String prefix) throws SQLException {
+        XaDatabase.execute(
+                database(prefix + "_debit"), "update distlock_txn_lease set lease_until = '2000-01-01 00:00:00'");
+    }
+
+    /** Deletes the ephemeral nodes of the dead workers, as the server does when their sessions expire. */
+    private static void expireSessions(String prefix) throws Exception {
+        String owners = "/" + prefix + "/txn/v1/o";
+        try (CuratorFramework client =
+                CuratorFrameworkFactory.newClient(zooKeeper.connectString(), new RetryNTimes(5, 200))) {
+            client.start();
+            for (String owner : client.getChildren().forPath(owners)) {
+                client.delete().quietly().forPath(owners + "/" + owner);
+            }
+        }
     }
 
     private void assertOutcomesWereTrue(Set<String> entries) {
@@ -158,6 +184,7 @@ class XaCrashMatrixIT {
         return worker;
     }
 
+    /** The workers of older releases have short leases, and start another transfer if one is aborted before the point. */
     private static String lastTry(WorkerProcess victim, Point point) {
         return victim.told().stream()
                 .filter(event -> event.is("try", point.name()))

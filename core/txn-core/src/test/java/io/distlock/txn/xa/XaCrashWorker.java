@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.WorkerEvent;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
@@ -46,7 +47,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class XaCrashWorker {
 
-    static final Duration SESSION = Duration.ofSeconds(4);
+    /** The longest session that the server grants. The test expires the sessions and leases of dead workers. */
+    private static final Duration SESSION = Duration.ofMinutes(1);
+
+    private static final JdbcDecisionLogOptions JDBC_LOG = JdbcDecisionLogOptions.defaults()
+            .withLease(TestTimeout.NEVER)
+            .withTimeouts(TestTimeout.LIMIT, JdbcDecisionLogOptions.defaults().lockTimeout())
+            .withRideTimeout(TestTimeout.LIMIT);
 
     private static final int TRIES_MAX = 20;
 
@@ -66,23 +73,21 @@ public final class XaCrashWorker {
         timer.setRemoveOnCancelPolicy(true);
         String description = "worker " + ProcessHandle.current().pid();
         log = riding
-                ? JdbcDecisionLog.create(
-                        debit, description, JdbcDecisionLogOptions.defaults().withLease(SESSION))
+                ? JdbcDecisionLog.create(debit, description, JDBC_LOG)
                 : zooKeeperLog(zooKeeper, description, timer);
         ExecutorService threads = Executors.newFixedThreadPool(16);
         EngineSetup setup = EngineSetup.of(
                         log,
                         new ParticipantCalls(
-                                List.of(debit.participant(), credit.participant()),
-                                threads,
-                                timer,
-                                Duration.ofSeconds(5)),
+                                List.of(debit.participant(), credit.participant()), threads, timer, TestTimeout.LIMIT),
                         new EngineRuntime(timer, System::nanoTime, InstantSource.system(), new SecureRandom()),
                         EngineOptions.of(description))
                 .withProbe(this::reached);
         engine = new TransactionEngine(setup);
         recovery = new Recovery(setup, RecoveryOptions.defaults().withInterval(Duration.ofMillis(400)), engine::isOpen);
-        manager = new XaTransactionManager(new EngineContext(engine, log, threads), TransactionOptions.of("transfer"));
+        manager = new XaTransactionManager(
+                new EngineContext(engine, log, threads),
+                TransactionOptions.of("transfer").withTimeout(TestTimeout.LIMIT));
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -129,14 +134,10 @@ public final class XaCrashWorker {
         }
     }
 
-    /** Tries until the process dies: on a slow machine a transfer may be aborted before it gets to the point. */
     private void die(Point point) throws Exception {
         armed = point;
-        for (int n = 1; n <= TRIES_MAX; n++) {
-            String transfer = point + "-" + n;
-            tell("try", "id", point, "transfer", transfer);
-            transfer(transfer, point == Point.BEFORE_ROLLBACK_OF_BRANCH, true);
-        }
+        tell("try", "id", point, "transfer", point);
+        transfer(point.name(), point == Point.BEFORE_ROLLBACK_OF_BRANCH, true);
     }
 
     private void load(String prefix, int count) throws Exception {
@@ -221,7 +222,11 @@ public final class XaCrashWorker {
                 CuratorFrameworkFactory.newClient(parts[0], (int) SESSION.toMillis(), 2_000, new RetryForever(200));
         client.start();
         return ZooKeeperDecisionLog.create(
-                client, ZooKeeperDecisionLogOptions.of(description).withRootNode(parts[1]), timer);
+                client,
+                ZooKeeperDecisionLogOptions.of(description)
+                        .withRootNode(parts[1])
+                        .withCommandTimeout(TestTimeout.LIMIT),
+                timer);
     }
 
     private static void tell(String event, Object... keysAndValues) {

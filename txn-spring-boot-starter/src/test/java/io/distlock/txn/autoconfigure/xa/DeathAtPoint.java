@@ -1,15 +1,26 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.engine.ProtocolProbe;
-import java.util.function.LongConsumer;
+import java.util.List;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Ends the process, as SIGKILL does, when a transaction first comes to the point {@code test.die-at}, if that is set. */
 final class DeathAtPoint implements TransactionEngineCustomizer {
 
-    private static final System.Logger LOGGER = System.getLogger(DeathAtPoint.class.getName());
-    private static final int TRIES_MAX = 20;
+    static final int EXIT_CODE = 137;
+
+    /** No lease or timeout expires during a pause, so the first transaction of a process reaches the point. */
+    static final List<String> PATIENT = List.of(
+            "--distlock.txn.timeout=5m",
+            "--distlock.txn.participants.timeout=5m",
+            "--distlock.txn.recovery.patience=10m",
+            "--distlock.txn.log.jdbc.lease=1h",
+            "--distlock.txn.log.jdbc.step-timeout=2m");
 
     private final String point;
 
@@ -21,19 +32,20 @@ final class DeathAtPoint implements TransactionEngineCustomizer {
     public ProtocolProbe probe(String log) {
         return (reached, transaction) -> {
             if (reached.name().equals(point)) {
-                Runtime.getRuntime().halt(137);
+                Runtime.getRuntime().halt(EXIT_CODE);
             }
         };
     }
 
-    /** Works until the process dies: on a slow machine a transaction may roll back, or fail, before it gets to the point. */
-    static void tryUntilDead(long firstId, LongConsumer work) {
-        for (long id = firstId; id < firstId + TRIES_MAX; id++) {
-            try {
-                work.accept(id);
-            } catch (RuntimeException e) {
-                LOGGER.log(System.Logger.Level.INFO, "Transaction " + id + " did not get to the point", e);
-            }
-        }
+    /** Skips the wait for the leases of the processes that have died, which are all but this one. */
+    static void expireLeasesOfOtherProcesses(DataSource log) {
+        int expired = JdbcClient.create(log)
+                .sql(
+                        """
+                        update distlock_txn_lease set lease_until = '2000-01-01 00:00:00'
+                        where incarnation in (select incarnation from distlock_txn_owner where description not like ?)""")
+                .param("%:" + ProcessHandle.current().pid())
+                .update();
+        assertThat(expired).isPositive();
     }
 }

@@ -26,10 +26,10 @@ public class XaCrashApplication {
     }
 
     @Bean
-    CommandLineRunner work(Orders orders, @Value("${test.first-id:0}") long firstId) {
+    CommandLineRunner work(Orders orders, @Value("${test.id:0}") long id) {
         return arguments -> {
-            if (firstId > 0) {
-                DeathAtPoint.tryUntilDead(firstId, orders::place);
+            if (id > 0) {
+                orders.place(id);
             }
         };
     }

@@ -33,12 +33,12 @@ class XaCrashIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(180);
 
-    /** What must become of the transaction of a process that dies at the point; its ids begin at the number. */
-    private static final Map<Point, Long> FIRST_IDS = new LinkedHashMap<>();
+    /** The ID of the order whose process dies at the point. */
+    private static final Map<Point, Long> IDS = new LinkedHashMap<>();
 
     static {
-        FIRST_IDS.put(Point.AFTER_VOTE, 100L);
-        FIRST_IDS.put(Point.AFTER_DECISION, 200L);
+        IDS.put(Point.AFTER_VOTE, 100L);
+        IDS.put(Point.AFTER_DECISION, 200L);
     }
 
     private static PostgresServer postgres;
@@ -72,12 +72,14 @@ class XaCrashIT {
     @Test
     void rowAndMessageOfTheDeadAreBothThereOrNeitherIs() {
         List<WorkerProcess> victims = new ArrayList<>();
-        FIRST_IDS.forEach((point, id) -> victims.add(WorkerProcess.launch(
+        IDS.forEach((point, id) -> victims.add(WorkerProcess.launch(
                 "xa-app-dies-" + point,
                 XaCrashApplication.class,
                 List.of("-Xmx192m"),
-                arguments("--test.die-at=" + point, "--test.first-id=" + id))));
+                arguments("--test.die-at=" + point, "--test.id=" + id))));
         Awaitility.await().atMost(LIMIT).until(() -> victims.stream().allMatch(WorkerProcess::hasEnded));
+        assertThat(victims).extracting(WorkerProcess::awaitEnd).containsOnly(DeathAtPoint.EXIT_CODE);
+        DeathAtPoint.expireLeasesOfOtherProcesses(postgres.dataSource());
 
         try (ConfigurableApplicationContext fresh = new SpringApplicationBuilder(XaCrashApplication.class)
                 .web(WebApplicationType.NONE)
@@ -92,10 +94,7 @@ class XaCrashIT {
 
             List<String> messages = messages(fresh.getBean(JmsTemplate.class));
             assertThat(orders()).isEqualTo(messages);
-            assertThat(messages)
-                    .filteredOn(message -> message.startsWith("order 2"))
-                    .isNotEmpty();
-            assertThat(messages).doesNotContain("order 100");
+            assertThat(messages).containsExactly("order 200");
             assertThat(fresh.getBean(TransactionEngines.class)
                             .engine("")
                             .recovery()
@@ -116,13 +115,13 @@ class XaCrashIT {
                 "--distlock.txn.xa.enabled=true",
                 "--distlock.txn.xa.carry-decisions=false",
                 "--distlock.txn.log.type=jdbc",
-                "--distlock.txn.log.jdbc.lease=4s",
                 "--distlock.txn.recovery.interval=500ms",
                 "--spring.datasource.url=" + postgres.jdbcUrl(),
                 "--spring.datasource.username=" + postgres.username(),
                 "--spring.artemis.mode=native",
                 "--spring.artemis.broker-url=tcp://127.0.0.1:" + brokerPort,
                 "--spring.jms.template.receive-timeout=-1ms"));
+        all.addAll(DeathAtPoint.PATIENT);
         all.addAll(List.of(more));
         return all.toArray(String[]::new);
     }

@@ -90,16 +90,16 @@ class XaHttpTccIT {
                 shopArguments(
                         "--distlock.txn.services=shop,payment",
                         "--distlock.txn.log.scope=shared",
-                        "--distlock.txn.log.jdbc.lease=4s",
                         "--test.die-at=AFTER_DECISION",
-                        "--test.first-id=100"))) {
-            Awaitility.await().atMost(LIMIT).until(victim::hasEnded);
+                        "--test.id=100"))) {
+            assertThat(victim.awaitEnd()).isEqualTo(DeathAtPoint.EXIT_CODE);
         }
+        DeathAtPoint.expireLeasesOfOtherProcesses(source("log"));
 
         Awaitility.await().atMost(LIMIT).untilAsserted(() -> {
             assertNothingWaits();
             Map<String, List<Long>> books = books();
-            assertThat(books.get("orders")).anyMatch(id -> id >= 100);
+            assertThat(books.get("orders")).contains(100L);
             assertThat(books.values()).containsOnly(books.get("orders"));
         });
     }
@@ -170,6 +170,7 @@ class XaHttpTccIT {
                 "--distlock.txn.http.enabled=true",
                 "--distlock.txn.http.secret=0123456789abcdef0123456789abcdef",
                 "--distlock.txn.http.clock-skew=0s"));
+        all.addAll(DeathAtPoint.PATIENT);
         all.addAll(List.of(more));
         return all.toArray(String[]::new);
     }

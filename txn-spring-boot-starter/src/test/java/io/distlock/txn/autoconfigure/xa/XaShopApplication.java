@@ -70,10 +70,10 @@ public class XaShopApplication {
     }
 
     @Bean
-    CommandLineRunner work(Orders orders, @Value("${test.first-id:0}") long firstId) {
+    CommandLineRunner work(Orders orders, @Value("${test.id:0}") long id) {
         return arguments -> {
-            if (firstId > 0) {
-                DeathAtPoint.tryUntilDead(firstId, id -> orders.place(id, false));
+            if (id > 0) {
+                orders.place(id, false);
             }
         };
     }
