@@ -80,7 +80,6 @@ class CrashMatrixIT {
     /** Of those whose coordinators die; others do not wait for it. */
     private static final Duration SESSION = Duration.ofSeconds(5);
 
-    private static final Duration LONG_SESSION = Duration.ofSeconds(30);
     private static final int RUNS_AT_ONCE = ALL ? 1 : 3;
     private static final int TRIES_MAX = 20;
 
@@ -108,7 +107,7 @@ class CrashMatrixIT {
     private void coordinatorsDieAndOneStops(LogKind kind) throws SQLException {
         Collection<Point> points = ALL ? COORDINATOR_DIES.keySet() : AROUND_THE_DECISION;
         try (TransferRun run = new TransferRun(servers, kind, "coordinator", SESSION)) {
-            WorkerProcess survivor = run.coordinator("survivor");
+            WorkerProcess survivor = run.survivor("survivor");
             WorkerProcess stopped = run.coordinator("stopped");
             Map<Point, WorkerProcess> victims = new LinkedHashMap<>();
             points.forEach(point -> victims.put(point, run.coordinator("dies-" + point)));
@@ -153,8 +152,8 @@ class CrashMatrixIT {
     }
 
     private void participantsDie(LogKind kind, List<Bank.Point> points) throws SQLException {
-        try (TransferRun run = new TransferRun(servers, kind, "participant", LONG_SESSION)) {
-            WorkerProcess coordinator = run.coordinator("coordinator");
+        try (TransferRun run = new TransferRun(servers, kind, "participant", SESSION)) {
+            WorkerProcess coordinator = run.survivor("coordinator");
             Map<Bank.Point, WorkerProcess> victims = new LinkedHashMap<>();
             points.forEach(point -> victims.put(point, run.bank("dies-" + point)));
 
@@ -212,7 +211,7 @@ class CrashMatrixIT {
         try (TransferRun run = new TransferRun(servers, LogKind.JDBC, "strangers", SESSION)) {
             WorkerProcess victim = run.coordinator("dies-decided");
             WorkerProcess stranger = run.stranger(LOGS.get(0));
-            WorkerProcess survivor = run.coordinator("survivor");
+            WorkerProcess survivor = run.survivor("survivor");
             run.open(victim, stranger);
             victim.send("die", Point.AFTER_DECISION);
             victim.awaitEnd();
@@ -243,8 +242,8 @@ class CrashMatrixIT {
             List<WorkerProcess> recoverers = points.stream()
                     .map(point -> run.coordinator("dies-" + point, point))
                     .toList();
-            WorkerProcess one = run.coordinator("survivor-1");
-            WorkerProcess other = run.coordinator("survivor-2");
+            WorkerProcess one = run.survivor("survivor-1");
+            WorkerProcess other = run.survivor("survivor-2");
             run.open(victim);
             victim.send("die", Point.AFTER_DECISION);
             victim.awaitEnd();

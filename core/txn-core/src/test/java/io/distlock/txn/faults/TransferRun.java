@@ -18,6 +18,9 @@ import org.awaitility.Awaitility;
 /** The processes and books of one run, and what must be true of them. Confined to one thread. */
 final class TransferRun implements AutoCloseable {
 
+    /** For coordinators whose end no other process waits for. It outlasts a pause. */
+    private static final Duration LONG_SESSION = Duration.ofSeconds(30);
+
     private final Servers servers;
     private final String name;
     private final Duration session;
@@ -58,22 +61,27 @@ final class TransferRun implements AutoCloseable {
 
     /** Launches a coordinator, which has the debit side; it works once it was told of a bank. */
     WorkerProcess coordinator(String role, Object... armed) {
-        return coordinator(log, role, armed);
+        return coordinator(log, role, session, armed);
+    }
+
+    /** Launches a coordinator that is neither killed nor stopped, and therefore has a long session. */
+    WorkerProcess survivor(String role) {
+        return coordinator(log, role, LONG_SESSION);
     }
 
     /** The same of another application on the same books, which keeps its decisions elsewhere. */
     WorkerProcess stranger(LogKind kind) {
         LogPlace elsewhere = servers.log(kind, name + "-elsewhere", database("credit"));
         elsewhere.create();
-        return coordinator(elsewhere, "stranger");
+        return coordinator(elsewhere, "stranger", LONG_SESSION);
     }
 
-    private WorkerProcess coordinator(LogPlace place, String role, Object... armed) {
+    private WorkerProcess coordinator(LogPlace place, String role, Duration timeout, Object... armed) {
         List<String> arguments = new ArrayList<>(List.of(
                 place.kind().name(),
                 place.address(),
                 place.name(),
-                Long.toString(session.toMillis()),
+                Long.toString(timeout.toMillis()),
                 servers.url(database("debit"))));
         for (Object point : armed) {
             arguments.add(point.toString());
