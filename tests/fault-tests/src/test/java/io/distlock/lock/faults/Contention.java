@@ -7,49 +7,45 @@ import io.distlock.lock.LockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Threads that take one lock again and again, hold it for a moment and count. Immutable. */
 record Contention(LockManager locks, LockRequest request, Duration hold, Duration warmUp, Duration time) {
 
-    private static final Duration TICK = Duration.ofMillis(10);
-    private static final Duration PAUSE_MIN = Duration.ofMillis(500);
-
-    /** Runs the threads to their end and returns what each of them got after the warm-up. */
-    Result run(int threads, ThreadFactory factory) {
-        long start = System.nanoTime();
+    /**
+     * Runs the threads and returns what each of them got after the warm-up.
+     *
+     * @param warmedUp called when the measurement begins
+     * @param stop ends the measurement before its time
+     */
+    List<Share> run(int threads, ThreadFactory factory, Runnable warmedUp, CountDownLatch stop) {
+        AtomicReference<Phase> phase = new AtomicReference<>(Phase.WARM_UP);
         List<Counting> counting = IntStream.range(0, threads)
-                .mapToObj(number -> new Counting(number, start))
+                .mapToObj(number -> new Counting(number, phase::get))
                 .toList();
         List<Thread> running = counting.stream().map(factory::newThread).toList();
         running.forEach(Thread::start);
-        List<Span> unpaused = watchForPauses(
-                start + warmUp.toNanos(), start + warmUp.plus(time).toNanos());
-        List<Share> shares = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            join(running.get(i));
-            shares.add(counting.get(i).share());
-        }
-        return new Result(shares, unpaused);
+        await(stop, warmUp);
+        phase.set(Phase.MEASUREMENT);
+        warmedUp.run();
+        await(stop, time);
+        phase.set(Phase.END);
+        running.forEach(Contention::join);
+        return counting.stream().map(Counting::share).toList();
     }
 
-    private static List<Span> watchForPauses(long begin, long end) {
-        List<Span> unpaused = new ArrayList<>();
-        long from = begin;
-        long last = System.nanoTime();
-        while (last < end) {
-            LockSupport.parkNanos(TICK.toNanos());
-            long now = System.nanoTime();
-            if (now - last > PAUSE_MIN.toNanos()) {
-                unpaused.add(new Span(from, last));
-                from = Math.max(begin, now);
-            }
-            last = now;
+    private static void await(CountDownLatch stop, Duration limit) {
+        try {
+            var unused = stop.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-        unpaused.add(new Span(from, end));
-        return unpaused;
     }
 
     private static void join(Thread thread) {
@@ -60,11 +56,11 @@ record Contention(LockManager locks, LockRequest request, Duration hold, Duratio
         }
     }
 
-    /** What the threads got, and when during the measurement their process was running. */
-    record Result(List<Share> shares, List<Span> unpaused) {}
-
-    /** A period by {@link System#nanoTime()}; empty if it ends before it begins. */
-    record Span(long from, long until) {}
+    private enum Phase {
+        WARM_UP,
+        MEASUREMENT,
+        END
+    }
 
     /**
      * What one thread got.
@@ -78,26 +74,25 @@ record Contention(LockManager locks, LockRequest request, Duration hold, Duratio
     private final class Counting implements Runnable {
 
         private final int number;
-        private final long measureFrom;
-        private final long end;
+        private final Supplier<Phase> phase;
         private final List<Long> grants = new ArrayList<>();
         private long waitMaxNanos;
         private long heldNanos;
         private long failures;
 
-        Counting(int number, long start) {
+        Counting(int number, Supplier<Phase> phase) {
             this.number = number;
-            this.measureFrom = start + warmUp.toNanos();
-            this.end = measureFrom + time.toNanos();
+            this.phase = phase;
         }
 
         @Override
         public void run() {
-            for (long asked = System.nanoTime(); asked < end; asked = System.nanoTime()) {
+            for (Phase askedIn = phase.get(); askedIn != Phase.END; askedIn = phase.get()) {
+                long asked = System.nanoTime();
                 try (LockHandle handle = locks.acquire(request)) {
                     long acquired = System.nanoTime();
                     LockSupport.parkNanos(hold.toNanos());
-                    if (asked >= measureFrom && acquired < end) {
+                    if (askedIn == Phase.MEASUREMENT && phase.get() == Phase.MEASUREMENT) {
                         grants.add(acquired);
                         waitMaxNanos = Math.max(waitMaxNanos, acquired - asked);
                         heldNanos += System.nanoTime() - acquired;

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * A process that takes locks on command, one command a line, and tells what happens, one event a line:
@@ -36,7 +37,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   commit ID aware|unaware|unguarded    committed id | refused id error
  *   lead ID KEY LEASE-MS                 campaigning id; later perhaps: leading id token, led id valid
  *   permit ID KEY LEASE-MS PERMITS       permitted id number
- *   contend KEY THREADS HOLD-MICROS WARM-UP-MS MS      ran from until; granted id when; share id grants wait hold; contended
+ *   contend KEY THREADS HOLD-MICROS WARM-UP-MS MS      measuring id; granted id when; share id grants wait hold; contended
+ *   stop KEY                             ends the contention before its time
  * </pre>
  *
  * <p>Ends with its standard input.
@@ -50,6 +52,7 @@ final class LockWorker {
     private final PrintStream out;
     private final Map<String, LockHandle> handles = new ConcurrentHashMap<>();
     private final Map<String, LedgerTransaction> transactions = new ConcurrentHashMap<>();
+    private final Map<String, CountDownLatch> stops = new ConcurrentHashMap<>();
 
     private LockWorker(LockNode node, PrintStream out) {
         this.node = node;
@@ -121,7 +124,11 @@ final class LockWorker {
                 }
                 case "lead" -> lead(id, command);
                 case "permit" -> permit(id, command);
-                case "contend" -> inBackground(() -> contend(command));
+                case "contend" -> {
+                    stops.put(id, new CountDownLatch(1));
+                    inBackground(() -> contend(command));
+                }
+                case "stop" -> stops.get(id).countDown();
                 default -> tell("unknown", "command", command[0]);
             }
         } catch (DistributedLockException | SQLException e) {
@@ -174,23 +181,24 @@ final class LockWorker {
                 Duration.ofNanos(1_000 * Long.parseLong(command[3])),
                 millis(command[4]),
                 millis(command[5]));
-        Contention.Result result = contention.run(Integer.parseInt(command[2]), Thread::new);
-        result.unpaused().forEach(span -> tell("ran", "from", span.from(), "until", span.until()));
-        result.shares()
-                .forEach(share -> share.grants().forEach(at -> tell("granted", "id", share.thread(), "when", at)));
-        result.shares()
-                .forEach(share -> tell(
-                        "share",
-                        "id",
-                        share.thread(),
-                        "grants",
-                        share.grants().size(),
-                        "wait",
-                        share.waitMaxNanos(),
-                        "hold",
-                        share.heldNanos(),
-                        "failures",
-                        share.failures()));
+        List<Contention.Share> shares = contention.run(
+                Integer.parseInt(command[2]),
+                Thread::new,
+                () -> tell("measuring", "id", command[1]),
+                stops.get(command[1]));
+        shares.forEach(share -> share.grants().forEach(at -> tell("granted", "id", share.thread(), "when", at)));
+        shares.forEach(share -> tell(
+                "share",
+                "id",
+                share.thread(),
+                "grants",
+                share.grants().size(),
+                "wait",
+                share.waitMaxNanos(),
+                "hold",
+                share.heldNanos(),
+                "failures",
+                share.failures()));
         tell("contended", "id", command[1]);
     }
 
