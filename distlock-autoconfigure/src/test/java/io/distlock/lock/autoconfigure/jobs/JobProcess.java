@@ -15,7 +15,6 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -26,12 +25,14 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * A process of {@link ScheduledJobsIT}, whose clock is wrong by the milliseconds of its only argument. It tells each tick, and each run
- * of a job, with how late it was by its own clock.
+ * A process of {@link ScheduledJobsIT}, whose clock is wrong by the milliseconds of its only argument. It reports each run of a job,
+ * and the end of each attempt to run one, with the time since the tick by its own clock.
  */
 final class JobProcess {
 
     static final Duration PERIOD = Duration.ofSeconds(2);
+
+    static final int JOBS = 3;
 
     private static final String EVERY_OTHER_SECOND = "*/2 * * * * *";
 
@@ -55,6 +56,10 @@ final class JobProcess {
             jobs.refresh();
             commands.readLine(); // end
         }
+    }
+
+    private static long tick(Clock clock) {
+        return clock.millis() / PERIOD.toMillis();
     }
 
     /** Connects, and loads what the first lock needs. */
@@ -83,6 +88,12 @@ final class JobProcess {
             ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
             scheduler.setPoolSize(4);
             scheduler.setClock(clock);
+            scheduler.setTaskDecorator(attempt -> () -> {
+                long tick = tick(clock);
+                attempt.run();
+                long late = clock.millis() - tick * PERIOD.toMillis();
+                WorkerEvent.tell(System.out, "attempt", "tick", tick, "late", late);
+            });
             return scheduler;
         }
 
@@ -98,11 +109,6 @@ final class JobProcess {
 
         Reports(Clock clock) {
             this.clock = clock;
-        }
-
-        @Scheduled(cron = EVERY_OTHER_SECOND)
-        public void tick() {
-            tell("tick", "scheduler");
         }
 
         @Scheduled(cron = EVERY_OTHER_SECOND)
@@ -135,14 +141,8 @@ final class JobProcess {
         }
 
         private void tellRun() {
-            tell("run", LockHandle.current().orElseThrow().key().name());
-        }
-
-        private void tell(String event, String id) {
-            Instant now = clock.instant();
-            long tick = now.toEpochMilli() / PERIOD.toMillis();
-            long late = now.toEpochMilli() % PERIOD.toMillis();
-            WorkerEvent.tell(System.out, event, "id", id, "tick", tick, "late", late);
+            String job = LockHandle.current().orElseThrow().key().name();
+            WorkerEvent.tell(System.out, "run", "id", job, "tick", tick(clock));
         }
     }
 }

@@ -13,15 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Five processes with the same jobs, whose clocks are up to 600 ms apart. Their scheduler, or a loaded machine, may be later than the
- * time that the lock is held at least can make up for: only ticks are counted on which nobody was.
+ * Five processes with the same jobs, whose clocks are up to 600 ms apart. The minimum hold time cannot make up for a
+ * pause of a process or a store, so a tick counts only if every attempt to run a job ended in time, whether it acquired the lock or not.
  */
 @Tag("crash")
 class ScheduledJobsIT {
@@ -46,6 +45,7 @@ class ScheduledJobsIT {
                 "-Dspring.data.redis.url=" + redis.uri(),
                 "-Ddistlock.redis.command-timeout=30s",
                 "-Ddistlock.zookeeper.connect-string=" + zooKeeper.connectString(),
+                "-Ddistlock.zookeeper.command-timeout=30s",
                 "-Ddistlock.zookeeper.acl=open");
         SKEWS_MILLIS.forEach(skew ->
                 processes.add(WorkerProcess.launch("jobs" + skew, JobProcess.class, options, Integer.toString(skew))));
@@ -90,13 +90,14 @@ class ScheduledJobsIT {
                 .collect(Collectors.groupingBy(event -> event.number("tick"), TreeMap::new, Collectors.counting()));
     }
 
-    /** On which, and on the one before which, every process woke up in time, and so did every run; the last is not over yet. */
+    /** A late attempt can hold its lock into the next tick, so the previous tick must be punctual too. */
     private static List<Long> punctualTicks(List<WorkerEvent> events) {
-        Map<Long, List<WorkerEvent>> byTick = events.stream()
-                .collect(Collectors.groupingBy(event -> event.number("tick"), TreeMap::new, Collectors.toList()));
-        long last = byTick.isEmpty() ? 0 : ((TreeMap<Long, ?>) byTick).lastKey();
-        return byTick.keySet().stream()
-                .filter(tick -> tick < last && isPunctual(byTick.get(tick)) && isPunctual(byTick.get(tick - 1)))
+        Map<Long, Long> timelyAttempts = events.stream()
+                .filter(event -> event.name().equals("attempt") && event.number("late") <= LATE_MAX_MILLIS)
+                .collect(Collectors.groupingBy(event -> event.number("tick"), TreeMap::new, Collectors.counting()));
+        timelyAttempts.values().removeIf(count -> count < SKEWS_MILLIS.size() * JobProcess.JOBS);
+        return timelyAttempts.keySet().stream()
+                .filter(tick -> timelyAttempts.containsKey(tick - 1))
                 .toList();
     }
 
@@ -104,16 +105,7 @@ class ScheduledJobsIT {
         return process.told().stream().anyMatch(event -> event.name().equals("ready"));
     }
 
-    private static boolean isPunctual(List<WorkerEvent> ofTick) {
-        return ofTick != null
-                && ofTick.stream().filter(event -> event.name().equals("tick")).count() == SKEWS_MILLIS.size()
-                && ofTick.stream().allMatch(event -> event.number("late") <= LATE_MAX_MILLIS);
-    }
-
     private static List<WorkerEvent> toldSoFar() {
-        return processes.stream()
-                .flatMap(process -> process.told().stream())
-                .filter(event -> Stream.of("tick", "run").anyMatch(event.name()::equals))
-                .toList();
+        return processes.stream().flatMap(process -> process.told().stream()).toList();
     }
 }
