@@ -1,11 +1,13 @@
 package io.distlock.messages;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.OutgoingMessage;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.List;
+import java.util.Map;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -27,8 +29,20 @@ import org.springframework.web.server.ResponseStatusException;
 @Import(Shop.Endpoints.class)
 class Shop {
 
+    /** These services shut down gracefully, so no test waits for a lease or one of these timeouts. None may expire during a pause. */
+    private static final Map<String, Object> PATIENT = Map.of(
+            "distlock.txn.log.jdbc.lease", "1h",
+            "distlock.txn.log.jdbc.step-timeout", "2m",
+            "distlock.txn.log.jdbc.ride-timeout", "2m",
+            "distlock.txn.tcc.statement-timeout", "2m",
+            "distlock.txn.http.validity", "10m",
+            "spring.datasource.hikari.connection-timeout", TestTimeout.LIMIT.toMillis());
+
     static ConfigurableApplicationContext start(String[] arguments, Class<?>... more) {
-        return new SpringApplicationBuilder(Shop.class).sources(more).run(arguments);
+        return new SpringApplicationBuilder(Shop.class)
+                .sources(more)
+                .properties(PATIENT)
+                .run(arguments);
     }
 
     static OutgoingMessage message(Environment environment, String destination, String body) {

@@ -27,6 +27,8 @@ final class TestKafka implements TestBroker {
             .brokerProperties(Map.of(
                     "auto.create.topics.enable",
                     "false",
+                    "broker.session.timeout.ms", // after a longer pause, the controller fences the only broker
+                    Long.toString(TestTimeout.LIMIT.toMillis()),
                     "listeners",
                     "EXTERNAL://localhost:0,CONTROLLER://localhost:0,PROXIED://127.0.0.1:" + behindNetworkPort,
                     "advertised.listeners",

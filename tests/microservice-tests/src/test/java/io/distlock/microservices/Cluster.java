@@ -67,6 +67,7 @@ final class Cluster implements AutoCloseable {
                 .properties(modes.apply(service).configuration())
                 .properties("spring.application.name=" + service, "spring.datasource.url=" + url(service))
                 .properties(DatabaseServer.isPostgres() ? Map.of("spring.datasource.username", "postgres") : Map.of())
+                .properties(connectTimeouts(List.of(properties)))
                 .run(Stream.of(properties).map(property -> "--" + property).toArray(String[]::new));
         instances.push(instance);
         return instance;
@@ -129,6 +130,19 @@ final class Cluster implements AutoCloseable {
             database.createDatabase(service + "_db");
         }
         return database.jdbcUrl(service + "_db");
+    }
+
+    /**
+     * Replaces the default connect timeout, which can expire during a pause. The property also declares its target, so an instance that
+     * clears the list of services gets it only for the targets that it configures.
+     */
+    private static String[] connectTimeouts(List<String> properties) {
+        boolean listsServices = !properties.contains("distlock.txn.http.services=");
+        return Stream.of("order", "stock", "account")
+                .map(service -> "distlock.txn.http.targets." + service + ".")
+                .filter(prefix -> listsServices || properties.stream().anyMatch(own -> own.startsWith(prefix)))
+                .map(prefix -> prefix + "connect-timeout=" + TestTimeout.LIMIT)
+                .toArray(String[]::new);
     }
 
     private static Socket reservePort() {

@@ -216,6 +216,9 @@ final class ShopInstance {
                 TestTimeout.NEVER.multipliedBy(2).toString());
         properties.put("spring.datasource.hikari.connection-timeout", TestTimeout.NEVER.toMillis());
         properties.put("spring.http.clients.connect-timeout", TestTimeout.LIMIT.toString());
+        for (String target : shop.getServices()) { // commands to branches do not use the application's client
+            properties.put("distlock.txn.http.targets." + target + ".connect-timeout", TestTimeout.LIMIT.toString());
+        }
         properties.put("distlock.txn.log.jdbc.step-timeout", TestTimeout.LIMIT.toString());
         properties.put("distlock.txn.http.validity", "10m");
 
