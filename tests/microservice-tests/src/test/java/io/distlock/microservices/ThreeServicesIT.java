@@ -1,0 +1,53 @@
+package io.distlock.microservices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.microservices.Shop.Order;
+import io.distlock.microservices.ShopInstance.Release;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** One order at a time across the order, stock and account services, each with its own database. */
+class ThreeServicesIT {
+
+    private static Cluster cluster;
+    private static Shop shop;
+
+    @BeforeAll
+    static void start() {
+        cluster = new Cluster();
+        shop = new Shop(cluster, ShopDatabases.create(cluster, "shop"));
+        Release release = Release.of("a-secret-for-tests-of-32-bytes-or-more", ServiceMode.JOINED);
+        shop.start(Shop.STOCK, release);
+        shop.start(Shop.ACCOUNT, release.withOtherMode());
+        shop.start(Shop.ORDER, release);
+    }
+
+    @AfterAll
+    static void stop() {
+        try (Cluster closing = cluster) {
+            shop.close();
+        }
+    }
+
+    @Test
+    void orderCommitsInAllServices() {
+        Order order = new Order(0, 0, 1);
+
+        shop.place(order);
+
+        shop.assertSettled();
+        assertThat(shop.databases().shipments()).contains(order.id());
+    }
+
+    @Test
+    void declinedPaymentRollsBackTheStock() {
+        Order order = new Order(1, 1, ShopDatabases.OPENING_BALANCE + 1);
+
+        shop.place(order);
+
+        shop.assertSettled();
+        assertThat(shop.databases().shipments()).doesNotContain(order.id());
+    }
+}
