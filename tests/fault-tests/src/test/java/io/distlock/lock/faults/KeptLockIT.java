@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,7 +31,7 @@ class KeptLockIT {
             LockNode one = nodes.start(server.address());
             LockNode other = nodes.start(server.address());
             long last = 0;
-            int tries = 0;
+            int succeeded = 0;
             List<Long> waits = new ArrayList<>();
 
             for (int i = 0; i < CALLS; i++) {
@@ -41,29 +40,20 @@ class KeptLockIT {
                 long start = System.nanoTime();
                 last = use(other.acquire(KEPT), last);
                 waits.add(System.nanoTime() - start);
-                tries += tryUntilAcquired(one);
+
+                // A single attempt waits only briefly for the handoff. KeptLockTests asserts its success in virtual time.
+                Optional<LockHandle> attempt = one.tryAcquire(KEPT.withWaitTime(Duration.ZERO));
+                if (attempt.isPresent()) {
+                    last = use(attempt.get(), last);
+                    succeeded++;
+                }
             }
 
             Collections.sort(waits);
             System.out.printf(
-                    "measured: %s: a kept lock was taken after %d µs, at most %d µs; %d of them by %d single tries%n",
-                    store, waits.get(CALLS / 2) / 1000, waits.get(CALLS - 1) / 1000, CALLS, tries);
+                    "measured: %s: a kept lock was taken after %d µs, at most %d µs; %d of %d single attempts succeeded%n",
+                    store, waits.get(CALLS / 2) / 1000, waits.get(CALLS - 1) / 1000, succeeded, CALLS);
         }
-    }
-
-    /** The time of a try may be over before a busy machine has passed the lock on. */
-    private static int tryUntilAcquired(LockNode node) {
-        int[] tries = {0};
-        Awaitility.await()
-                .atMost(TestTimeout.LIMIT)
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> {
-                    tries[0]++;
-                    Optional<LockHandle> handle = node.tryAcquire(KEPT.withWaitTime(Duration.ZERO));
-                    handle.ifPresent(LockHandle::release);
-                    return handle.isPresent();
-                });
-        return tries[0];
     }
 
     private static long use(LockHandle handle, long before) {

@@ -87,6 +87,10 @@ class BlockedStatementsIT {
         }
 
         assertThat(await(patient.commit(commit))).isEqualTo(new CommitResult.Decided(commit));
+        Awaitility.await("the log whose steps timed out is available again")
+                .atMost(TestTimeout.LIMIT)
+                .ignoreExceptions()
+                .until(() -> await(log.read(commit.transaction())).isPresent());
     }
 
     @Test
