@@ -63,7 +63,7 @@ final class HintPoll {
 
     /** Somebody stands in the queue, and asks again after this time. */
     void waits(LockKey key, Owner owner, Duration askingAgain) {
-        put(key, owner, true, askingAgain.multipliedBy(2).plusSeconds(1));
+        put(key, owner, true, askingAgain.multipliedBy(2).plus(rules.offer()));
         if (listeners.containsKey(owner.process())) {
             postgres().ifPresent(Notifications::want);
         }

@@ -2,6 +2,7 @@ package io.distlock.lock.jdbc;
 
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
+import io.distlock.lock.rules.SlotRules;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.GiveUp;
@@ -59,8 +60,9 @@ public final class JdbcLockStore implements LockStore {
     private final Sweeper sweeper;
     private final JdbcVersionStore versions;
 
-    private JdbcLockStore(DataSource dataSource, JdbcLockStoreOptions options) {
-        this.rules = new RowRules(new KeySpace(options.keyPrefix()), options.tokenMargin());
+    /** Creates a store whose offers last for the given time, which tests lengthen. */
+    JdbcLockStore(DataSource dataSource, JdbcLockStoreOptions options, Duration offer) {
+        this.rules = new RowRules(new KeySpace(options.keyPrefix()), options.tokenMargin(), offer);
         Connections connections = new Connections(dataSource, options.commandTimeout());
         this.steps = new StepRunner(connections, options);
         this.hints = new HintPoll(steps, rules, connections);
@@ -75,7 +77,7 @@ public final class JdbcLockStore implements LockStore {
      * @param dataSource stays the caller's, who closes it after the store
      */
     public static JdbcLockStore create(DataSource dataSource, JdbcLockStoreOptions options) {
-        return new JdbcLockStore(dataSource, options);
+        return new JdbcLockStore(dataSource, options, SlotRules.OFFER);
     }
 
     @Override

@@ -14,8 +14,9 @@ import java.util.function.Function;
  * Applies the common rules to rows.
  *
  * @param tokenMargin how long tokens are remembered beyond their need
+ * @param offer how long an offer lasts
  */
-record RowRules(KeySpace keySpace, Duration tokenMargin) {
+record RowRules(KeySpace keySpace, Duration tokenMargin, Duration offer) {
 
     /** What a step does to one lock. */
     @FunctionalInterface
@@ -28,7 +29,7 @@ record RowRules(KeySpace keySpace, Duration tokenMargin) {
         LockSlot slot = look(row, rows.now());
         boolean isWanted = slot.head(rows.now()).isPresent();
         List<String> evicted = new ArrayList<>();
-        SlotRules rules = new SlotRules(tokenMargin, (hint, about, owner) -> {
+        SlotRules rules = new SlotRules(tokenMargin, offer, (hint, about, owner) -> {
             if (hint == Hint.CONTENDED && isWanted) {
                 return; // who waits asks again and again; the holder was told the first time
             }

@@ -52,7 +52,7 @@ public final class MemoryLockStore implements LockStore {
     private MemoryLockStore(LongSupplier microTime, Duration tokenMargin, Executor hints) {
         this.microTime = microTime;
         this.hints = new Hints(hints);
-        this.rules = new SlotRules(tokenMargin, this.hints);
+        this.rules = new SlotRules(tokenMargin, SlotRules.OFFER, this.hints);
         this.versions = new MemoryVersionStore(microTime, tokenMargin);
     }
 

@@ -31,10 +31,12 @@ final class LockScripts {
 
     private final KeySpace keySpace;
     private final String marginMillis;
+    private final Duration offer;
 
-    LockScripts(KeySpace keySpace, Duration tokenMargin) {
+    LockScripts(KeySpace keySpace, Duration tokenMargin, Duration offer) {
         this.keySpace = keySpace;
         this.marginMillis = Long.toString(tokenMargin.toMillis());
+        this.offer = offer;
     }
 
     ScriptCall<AcquireResult> acquire(AcquireCommand command) {
@@ -120,7 +122,7 @@ final class LockScripts {
         String[] args = new String[1 + own.length];
         args[0] = marginMillis;
         System.arraycopy(own, 0, args, 1, own.length);
-        return new ScriptCall<>(script, type, keySpace.keys(key), args, reader);
+        return new ScriptCall<>(script.withOffer(offer), type, keySpace.keys(key), args, reader);
     }
 
     private <R> ScriptCall<R> together(
@@ -132,7 +134,11 @@ final class LockScripts {
             args.addAll(List.of(own.get(i)));
         }
         return new ScriptCall<>(
-                script, ScriptOutputType.MULTI, keys.toArray(String[]::new), args.toArray(String[]::new), reader);
+                script.withOffer(offer),
+                ScriptOutputType.MULTI,
+                keys.toArray(String[]::new),
+                args.toArray(String[]::new),
+                reader);
     }
 
     private String[] arguments(AcquireCommand command) {

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -14,11 +15,17 @@ import java.util.stream.Collectors;
 /**
  * A script and its digest, by which the server knows it. Immutable.
  *
+ * @param name the file that the text was loaded from
+ * @param offer the value of {@code OFFER_MS} in the text
  * @param sha lower-case hexadecimal SHA-1 of the text
  */
-record LuaScript(String text, String sha) {
+record LuaScript(String name, Duration offer, String text, String sha) {
+
+    /** The default duration of an offer, as {@code prelude.lua} defines it. Only tests use another one. */
+    static final Duration OFFER = Duration.ofSeconds(1);
 
     private static final String INCLUDE = "--include ";
+    private static final String OFFER_DEFINITION = "local OFFER_MS = ";
 
     static final LuaScript ACQUIRE = load("acquire");
     static final LuaScript ACQUIRE_TOGETHER = load("acquire_together");
@@ -36,13 +43,22 @@ record LuaScript(String text, String sha) {
     static final LuaScript VERSION_MARK = load("version_mark");
     static final LuaScript VERSION_PUBLISH = load("version_publish");
 
+    /** Returns this script with another duration of offers. It is a constant of the text, so that calls need no argument for it. */
+    LuaScript withOffer(Duration other) {
+        if (other.equals(offer)) {
+            return this;
+        }
+        String changed = text.replace(OFFER_DEFINITION + offer.toMillis(), OFFER_DEFINITION + other.toMillis());
+        return new LuaScript(name, other, changed, sha1(changed));
+    }
+
     /** Reads a file, with others in the place of the lines that include them. Each part can use what is local to those before it. */
     private static LuaScript load(String name) {
         String text = resource(name)
                 .lines()
                 .map(line -> line.startsWith(INCLUDE) ? resource(line.substring(INCLUDE.length())) : line + "\n")
                 .collect(Collectors.joining());
-        return new LuaScript(text, sha1(text));
+        return new LuaScript(name, OFFER, text, sha1(text));
     }
 
     private static String resource(String name) {

@@ -72,12 +72,13 @@ public final class RedisLockStore implements LockStore {
     private final ServerWarnings warnings;
     private final List<HintSubscription> subscriptions = new CopyOnWriteArrayList<>();
 
-    private RedisLockStore(RedisConnections connections, RedisLockStoreOptions options) {
+    /** Creates a store whose offers last for the given time, which tests lengthen. */
+    RedisLockStore(RedisConnections connections, RedisLockStoreOptions options, Duration offer) {
         this.connections = connections;
         this.keySpace = new KeySpace(options.keyPrefix());
         this.calls = new RedisCalls(connections, options.commandTimeout());
         this.replicas = new ReplicaWait(connections, options.replicaPolicy(), System::nanoTime);
-        this.scripts = new LockScripts(keySpace, options.tokenMargin());
+        this.scripts = new LockScripts(keySpace, options.tokenMargin(), offer);
         this.together = new LocksTogether(this, connections, keySpace, scripts, calls, replicas);
         this.renewals = new Renewals(connections, keySpace, scripts, calls, replicas);
         this.listing = new LockListing(connections, keySpace, scripts);
@@ -91,7 +92,8 @@ public final class RedisLockStore implements LockStore {
      * @param client stays the caller's, who closes it after the store
      */
     public static RedisLockStore create(RedisClient client, RedisURI uri, RedisLockStoreOptions options) {
-        return new RedisLockStore(new StandaloneConnections(client, uri, new KeySpace(options.keyPrefix())), options);
+        return new RedisLockStore(
+                new StandaloneConnections(client, uri, new KeySpace(options.keyPrefix())), options, LuaScript.OFFER);
     }
 
     /**
@@ -100,7 +102,7 @@ public final class RedisLockStore implements LockStore {
      * @param client stays the caller's, who closes it after the store
      */
     public static RedisLockStore create(RedisClusterClient client, RedisLockStoreOptions options) {
-        return new RedisLockStore(new ClusterConnections(client), options);
+        return new RedisLockStore(new ClusterConnections(client), options, LuaScript.OFFER);
     }
 
     @Override

@@ -45,11 +45,11 @@ final class ScriptBatch {
     }
 
     static boolean accepts(ScriptCall<?> script) {
-        return isAcquire(script) || script.script().sha().equals(LuaScript.RELEASE.sha());
+        return isAcquire(script) || script.script().name().equals(LuaScript.RELEASE.name());
     }
 
     private static boolean isAcquire(ScriptCall<?> script) {
-        return script.script().sha().equals(LuaScript.ACQUIRE.sha());
+        return script.script().name().equals(LuaScript.ACQUIRE.name());
     }
 
     /** Sends the batch. The stage completes once nothing of it will be sent again, and exceptionally unless the server ran it. */
@@ -84,9 +84,11 @@ final class ScriptBatch {
         }
         String[] keys = allKeys.toArray(String[]::new);
         String[] args = allArgs.toArray(String[]::new);
+        LuaScript batch =
+                LuaScript.BATCH.withOffer(members.get(0).script().script().offer());
         RedisFuture<List<Object>> command = withText
-                ? node.commands().eval(LuaScript.BATCH.text(), ScriptOutputType.MULTI, keys, args)
-                : node.commands().evalsha(LuaScript.BATCH.sha(), ScriptOutputType.MULTI, keys, args);
+                ? node.commands().eval(batch.text(), ScriptOutputType.MULTI, keys, args)
+                : node.commands().evalsha(batch.sha(), ScriptOutputType.MULTI, keys, args);
         for (QueuedScript member : members) {
             member.call().track(node, command);
             member.behind().run();

@@ -21,20 +21,25 @@ import java.util.Optional;
  */
 public final class SlotRules {
 
+    /** The default duration of an offer. Only tests use another one. */
     public static final Duration OFFER = Duration.ofSeconds(1);
+
     private static final Duration POLL_MIN = Duration.ofMillis(500);
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
 
     private final Duration tokenMargin;
+    private final long offerMicros;
     private final HintSink hints;
 
     /**
      * Rules of one store.
      *
      * @param tokenMargin how long tokens are remembered beyond their need
+     * @param offer how long an offer lasts, and how long a waiter keeps its place beyond two poll intervals
      */
-    public SlotRules(Duration tokenMargin, HintSink hints) {
+    public SlotRules(Duration tokenMargin, Duration offer, HintSink hints) {
         this.tokenMargin = tokenMargin;
+        this.offerMicros = LockSlot.micros(offer);
         this.hints = hints;
     }
 
@@ -104,7 +109,7 @@ public final class SlotRules {
         }
         int place = slot.enqueue(command.owner(), command.shared());
         Duration poll = min(POLL_MIN.multipliedBy(place + 1L), POLL_MAX);
-        slot.beat(command.owner(), now + LockSlot.micros(poll) * 2 + 1_000_000);
+        slot.beat(command.owner(), now + LockSlot.micros(poll) * 2 + offerMicros);
         if (place == 0) {
             List<Owner> holders = taken.isPresent()
                     ? List.of(taken.get().owner())
@@ -116,7 +121,7 @@ public final class SlotRules {
 
     private void offer(LockSlot slot, LockKey key, Owner next, long now) {
         slot.dequeue(next);
-        slot.put(new LockSlot.Grant(next, 0, 0, now, "", now + LockSlot.micros(OFFER)));
+        slot.put(new LockSlot.Grant(next, 0, 0, now, "", now + offerMicros));
         hints.give(Hint.OFFERED, key, next);
     }
 
@@ -134,7 +139,7 @@ public final class SlotRules {
                 return;
             }
             slot.dequeue(next);
-            slot.readers().admit(next, now + LockSlot.micros(OFFER));
+            slot.readers().admit(next, now + offerMicros);
             hints.give(Hint.OFFERED, key, next);
         }
     }

@@ -81,9 +81,6 @@ final class LockNode implements Watcher {
 
     private static final int SIGN_POLLS_IN_LEASE = 8;
 
-    /** How long the process at the head may take to ask for the lock before its node is deleted. */
-    private static final Duration OFFER = Duration.ofSeconds(1);
-
     /** A write that is older than this part of the lease confirms no grant any more. */
     private static final int WRITE_AGE_PART = 20;
 
@@ -281,7 +278,7 @@ final class LockNode implements Watcher {
     private CompletionStage<?> check() {
         Session current = session;
         if (state == State.QUEUED && offered) {
-            later(OFFER, this::giveUp);
+            later(context.offer(), this::giveUp);
         } else if (state == State.GRANTED && unwatched && current != null) {
             unwatched = false;
             return contended ? watchOwnEnd(current) : readContention();

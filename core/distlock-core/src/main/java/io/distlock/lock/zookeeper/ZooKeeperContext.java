@@ -1,5 +1,6 @@
 package io.distlock.lock.zookeeper;
 
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
@@ -9,6 +10,7 @@ import java.util.function.LongSupplier;
  * @param timer runs short tasks, also those that are due after the store was closed
  * @param nanoTime monotonic clock
  * @param signs say whether a lock may be taken
+ * @param offer how long the process at the head may take to ask for the lock before its node is deleted
  */
 record ZooKeeperContext(
         ZooKeeperConnection connection,
@@ -19,4 +21,5 @@ record ZooKeeperContext(
         SignsOfLife signs,
         DelayedChecks checks,
         UncontendedQueues uncontended,
-        Hints hints) {}
+        Hints hints,
+        Duration offer) {}

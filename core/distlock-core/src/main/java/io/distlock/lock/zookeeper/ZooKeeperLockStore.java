@@ -56,6 +56,9 @@ public final class ZooKeeperLockStore implements LockStore {
     /** They take up to 400 KB of what a session can end with, beside {@link SessionSizeLimit}. */
     private static final int REMEMBERED_VERSIONS_MAX = 2000;
 
+    /** The default duration of an offer. Only tests use another one. */
+    static final Duration OFFER = Duration.ofSeconds(1);
+
     private final Hints hints = new Hints();
     private final LockNodes nodes;
     private final ScheduledExecutorService timer;
@@ -71,6 +74,7 @@ public final class ZooKeeperLockStore implements LockStore {
     ZooKeeperLockStore(
             Function<ZooKeeperConnection.Listener, ZooKeeperConnection> connect,
             ZooKeeperLockStoreOptions options,
+            Duration offer,
             ScheduledExecutorService timer,
             SignsOfLife signs,
             LongSupplier nanoTime) {
@@ -89,7 +93,8 @@ public final class ZooKeeperLockStore implements LockStore {
                 signs,
                 new DelayedChecks(timer),
                 new UncontendedQueues(),
-                hints);
+                hints,
+                offer);
         this.calls = new ZooKeeperCalls(timer, nanoTime, options.commandTimeout(), connection::isConnected);
         this.versions = newVersions(
                 connection,
@@ -106,11 +111,17 @@ public final class ZooKeeperLockStore implements LockStore {
      * @param client is neither started nor closed here
      */
     public static ZooKeeperLockStore create(CuratorFramework client, ZooKeeperLockStoreOptions options) {
+        return create(client, options, OFFER);
+    }
+
+    /** Creates a store whose offers last for the given time, which tests lengthen. */
+    static ZooKeeperLockStore create(CuratorFramework client, ZooKeeperLockStoreOptions options, Duration offer) {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, ZooKeeperLockStore::thread);
         timer.setRemoveOnCancelPolicy(true);
         return new ZooKeeperLockStore(
                 nodes -> new CuratorConnection(client, nodes),
                 options,
+                offer,
                 timer,
                 new SignsOfLife(System::nanoTime),
                 System::nanoTime);

@@ -25,7 +25,7 @@ end
 
 -- Whoever does not ask again until the deadline counts as dead; nothing outlives the last deadline.
 local function beat(context, request, interval_ms)
-  local wait_ms = 2 * interval_ms + 1000
+  local wait_ms = 2 * interval_ms + OFFER_MS
   local now = now_ms()
   redis.call('HSET', context.beat, request.owner, int(now + wait_ms) .. (request.shares and 'r' or ''))
   for _, key in ipairs({ context.queue, context.beat }) do

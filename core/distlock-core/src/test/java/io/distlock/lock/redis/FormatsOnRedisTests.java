@@ -27,7 +27,7 @@ class FormatsOnRedisTests {
     private static final LockKey KEY = LockKey.of("stock", "x");
     private static final Renewal RENEWAL = new Renewal(KEY, new Owner("p", "g"), Duration.ofSeconds(1));
     private static final KeySpace KEYS = new KeySpace("distlock");
-    private static final LockScripts SCRIPTS = new LockScripts(KEYS, Duration.ofSeconds(1));
+    private static final LockScripts SCRIPTS = new LockScripts(KEYS, Duration.ofSeconds(1), LuaScript.OFFER);
 
     @Test
     void recordIsReadBackOrRefused() {

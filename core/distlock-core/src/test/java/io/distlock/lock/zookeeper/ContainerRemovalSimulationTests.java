@@ -143,6 +143,7 @@ class ContainerRemovalSimulationTests {
                         return connections.get(0);
                     },
                     ZooKeeperLockStoreOptions.defaults().withCommandTimeout(TIMEOUT),
+                    ZooKeeperLockStore.OFFER,
                     process.scheduler(),
                     new SignsOfLife(process::nanoTime),
                     process::nanoTime);

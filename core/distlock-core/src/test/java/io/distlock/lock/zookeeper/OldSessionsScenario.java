@@ -178,6 +178,7 @@ final class OldSessionsScenario {
                         return links.get(0);
                     },
                     ZooKeeperLockStoreOptions.defaults().withCommandTimeout(Duration.ofSeconds(1)),
+                    ZooKeeperLockStore.OFFER,
                     process.scheduler(),
                     bug.signs(process::nanoTime),
                     process::nanoTime);
