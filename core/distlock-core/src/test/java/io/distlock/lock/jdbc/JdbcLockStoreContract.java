@@ -3,6 +3,7 @@ package io.distlock.lock.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.spi.AcquireCommand;
@@ -54,6 +55,11 @@ abstract class JdbcLockStoreContract extends LockStoreFixture
 
     @Override
     protected LockStore newStore() {
+        return new JdbcLockStore(database.dataSource(), OPTIONS, TestTimeout.NEVER);
+    }
+
+    @Override
+    protected LockStore newStoreWithShortOffers() {
         return JdbcLockStore.create(database.dataSource(), OPTIONS);
     }
 

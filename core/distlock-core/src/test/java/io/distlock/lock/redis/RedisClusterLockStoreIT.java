@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisCluster;
 import io.distlock.devservers.RedisNode;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.LockStore;
@@ -76,6 +77,11 @@ class RedisClusterLockStoreIT extends LockStoreFixture
 
     @Override
     protected LockStore newStore() {
+        return new RedisLockStore(new ClusterConnections(client), RedisLockStoreIT.OPTIONS, TestTimeout.NEVER);
+    }
+
+    @Override
+    protected LockStore newStoreWithShortOffers() {
         return RedisLockStore.create(client, RedisLockStoreIT.OPTIONS);
     }
 

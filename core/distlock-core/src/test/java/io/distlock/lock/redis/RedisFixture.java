@@ -47,6 +47,12 @@ final class RedisFixture implements AfterEachCallback {
         return store;
     }
 
+    /** Creates a store whose offers and places in a queue outlast a test. The caller closes it. */
+    static RedisLockStore withLongOffers(RedisClient client, RedisURI uri, RedisLockStoreOptions options) {
+        return new RedisLockStore(
+                new StandaloneConnections(client, uri, new KeySpace(options.keyPrefix())), options, TestTimeout.NEVER);
+    }
+
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
         close();

@@ -3,12 +3,15 @@ package io.distlock.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.RedisServer;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
+import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.Renewal;
 import io.distlock.tck.lock.FairContract;
 import io.distlock.tck.lock.HintsContract;
 import io.distlock.tck.lock.ListingContract;
@@ -23,7 +26,6 @@ import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -75,6 +77,11 @@ class RedisLockStoreIT extends LockStoreFixture
 
     @Override
     protected LockStore newStore() {
+        return RedisFixture.withLongOffers(client, RedisURI.create(redis.uri()), OPTIONS);
+    }
+
+    @Override
+    protected LockStore newStoreWithShortOffers() {
         return RedisLockStore.create(client, RedisURI.create(redis.uri()), OPTIONS);
     }
 
@@ -102,23 +109,20 @@ class RedisLockStoreIT extends LockStoreFixture
         }
     }
 
+    /** Both requests run in one script, during which Redis expires no key. */
     @Test
     void headAsksWhenTheLeaseEndsAtTheLatest() {
         Duration almostAPoll = Duration.ofMillis(480);
-        eventually(() -> {
-            key = LockKey.of("contract", UUID.randomUUID());
-            long start = nanoTime();
-            take(owner("p1"), almostAPoll, 1);
+        for (boolean queue : List.of(true, false)) {
+            key = LockKey.of("contract", "queue-" + queue);
 
-            List<AcquireResult> results = List.of(ask(owner("p2")), tryOnce(owner("p3")));
+            List<AcquireResult> results = answer(store.acquireTogether(List.of(
+                    new AcquireCommand(key, owner("p1"), almostAPoll, 1, false, "test"),
+                    new AcquireCommand(key, owner("p2"), LEASE, 1, queue, "test"))));
 
-            if (nanoTime() - start >= almostAPoll.toNanos()) {
-                return false; // a pause has ended the lease
-            }
-            assertThat(results).allSatisfy(result -> assertThat(busy(result).retryAfter())
-                    .isLessThanOrEqualTo(almostAPoll.plusMillis(1)));
-            return true;
-        });
+            granted(results.get(0));
+            assertThat(busy(results.get(1)).retryAfter()).isLessThanOrEqualTo(almostAPoll.plusMillis(1));
+        }
     }
 
     @Test
@@ -149,17 +153,17 @@ class RedisLockStoreIT extends LockStoreFixture
 
     @Test
     void tokenOutlivesALongRenewal() {
-        // The margin is how long a pause may delay the check.
-        RedisLockStoreOptions options = OPTIONS.withTokenMargin(Duration.ofSeconds(10));
+        RedisLockStoreOptions options = OPTIONS.withTokenMargin(TestTimeout.NEVER);
         try (LockStore patient = RedisLockStore.create(client, RedisURI.create(redis.uri()), options)) {
             store = patient;
             Owner owner = owner("p1");
-            take(owner, Duration.ofSeconds(5), 1);
+            Duration lease = TestTimeout.NEVER.multipliedBy(2);
+            take(owner);
 
-            renew(owner);
+            answer(store.renew(List.of(new Renewal(key, owner, lease))));
 
             long tokenLeft = Long.parseLong(redis.command("PTTL", "distlock:{" + key + "}:token"));
-            assertThat(tokenLeft).isGreaterThan(LEASE.toMillis());
+            assertThat(tokenLeft).isGreaterThan(lease.toMillis());
         }
     }
 

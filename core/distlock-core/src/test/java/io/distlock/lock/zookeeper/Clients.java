@@ -47,8 +47,9 @@ final class Clients implements AfterEachCallback {
         return store(client, PATIENT);
     }
 
+    /** Creates a store whose offers outlast a test. */
     ZooKeeperLockStore store(CuratorFramework client, ZooKeeperLockStoreOptions options) {
-        return own(ZooKeeperLockStore.create(client, options));
+        return own(ZooKeeperLockStore.create(client, options, TestTimeout.NEVER));
     }
 
     <T extends AutoCloseable> T own(T closeable) {

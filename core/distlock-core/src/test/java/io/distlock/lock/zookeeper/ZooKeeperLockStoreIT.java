@@ -75,6 +75,14 @@ class ZooKeeperLockStoreIT extends LockStoreFixture
     }
 
     @Override
+    protected LockStore newStoreWithShortOffers() {
+        CuratorFramework client = clients.client(zooKeeper.connectString(), Clients.SESSION);
+        LockStore made = clients.own(ZooKeeperLockStore.create(client, Clients.PATIENT));
+        clientOf.put(made, client);
+        return made;
+    }
+
+    @Override
     protected Set<String> leftovers() {
         return Clients.nodes(observer);
     }
@@ -277,6 +285,7 @@ class ZooKeeperLockStoreIT extends LockStoreFixture
     /** An offer lasts a second; that it is over shows at a later one, which nobody takes. */
     @Test
     void waiterKeepsItsPlaceWhenAnOfferDoesNotHold() throws Exception {
+        store = newStoreWithShortOffers();
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
         RecordedHints hints = new RecordedHints();

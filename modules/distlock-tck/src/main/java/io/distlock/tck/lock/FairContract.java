@@ -1,6 +1,5 @@
 package io.distlock.tck.lock;
 
-import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.granted;
@@ -8,8 +7,6 @@ import static io.distlock.tck.lock.LockStoreFixture.owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.ReleaseOutcome;
-import io.distlock.lock.spi.AcquireResult;
-import io.distlock.lock.spi.AcquireResult.Busy;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.LockCapability;
 import io.distlock.lock.spi.Owner;
@@ -26,21 +23,19 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner first = owner("p2");
         Owner second = owner("p3");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            busy(fixture.ask(first));
-            busy(fixture.ask(second));
+        fixture.take(holder);
+        busy(fixture.ask(first));
+        busy(fixture.ask(second));
 
-            fixture.release(holder);
-            busy(fixture.ask(second));
-            Granted toFirst = granted(fixture.ask(first));
-            fixture.release(first);
-            Granted toSecond = granted(fixture.ask(second));
+        fixture.release(holder);
+        busy(fixture.ask(second));
+        Granted toFirst = granted(fixture.ask(first));
+        fixture.release(first);
+        Granted toSecond = granted(fixture.ask(second));
 
-            assertThat(toFirst.contended()).isTrue();
-            assertThat(toSecond.contended()).isFalse();
-            assertThat(toSecond.firstToken()).isGreaterThan(toFirst.lastToken());
-        });
+        assertThat(toFirst.contended()).isTrue();
+        assertThat(toSecond.contended()).isFalse();
+        assertThat(toSecond.firstToken()).isGreaterThan(toFirst.lastToken());
     }
 
     @Test
@@ -78,15 +73,13 @@ public interface FairContract extends LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            fixture.ask(waiter);
+        fixture.take(holder);
+        fixture.ask(waiter);
 
-            fixture.release(holder);
+        fixture.release(holder);
 
-            busy(fixture.tryOnce(owner("p3")));
-            assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
-        });
+        busy(fixture.tryOnce(owner("p3")));
+        assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
     }
 
     @Test
@@ -94,16 +87,14 @@ public interface FairContract extends LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner former = owner("p1");
         Owner waiter = owner("p2");
-        fixture.repeatAfterPause(OFFER, () -> {
-            Granted grant = fixture.takeBriefly(former, 1);
-            fixture.ask(waiter);
-            fixture.endLease(former);
-            fixture.awaitEnd(grant);
+        Granted grant = fixture.takeBriefly(former, 1);
+        fixture.ask(waiter);
+        fixture.endLease(former);
+        fixture.awaitEnd(grant);
 
-            busy(fixture.tryOnce(owner("p3")));
-            busy(fixture.ask(owner("p4")));
-            assertThat(fixture.ask(waiter)).isInstanceOf(Granted.class);
-        });
+        busy(fixture.tryOnce(owner("p3")));
+        busy(fixture.ask(owner("p4")));
+        assertThat(fixture.ask(waiter)).isInstanceOf(Granted.class);
     }
 
     @Test
@@ -121,14 +112,12 @@ public interface FairContract extends LockStoreContract {
     @Test
     default void offerThatIsNotTakenExpires() {
         LockStoreFixture fixture = fixture();
+        fixture.useShortOffers();
         Owner holder = owner("p1");
         Owner sleeper = owner("p2");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            fixture.ask(sleeper);
-            fixture.release(holder);
-            busy(fixture.tryOnce(owner("p3")));
-        });
+        fixture.take(holder);
+        fixture.ask(sleeper);
+        fixture.release(holder);
 
         fixture.eventually(() -> fixture.tryOnce(owner("p3")) instanceof Granted);
 
@@ -153,17 +142,15 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner first = owner("p2");
         Owner second = owner("p3");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            fixture.ask(first);
-            fixture.ask(second);
-            fixture.release(holder);
+        fixture.take(holder);
+        fixture.ask(first);
+        fixture.ask(second);
+        fixture.release(holder);
 
-            assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(fixture.release(first)).isEqualTo(ReleaseOutcome.RELEASED);
 
-            busy(fixture.tryOnce(first));
-            assertThat(fixture.tryOnce(second)).isInstanceOf(Granted.class);
-        });
+        busy(fixture.tryOnce(first));
+        assertThat(fixture.tryOnce(second)).isInstanceOf(Granted.class);
     }
 
     @Test
@@ -188,22 +175,22 @@ public interface FairContract extends LockStoreContract {
         Owner holder = owner("p1");
         Owner dead = owner("p2");
         Owner living = owner("p3");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            fixture.askBeforeCrash(dead);
-            fixture.ask(living);
-            fixture.crashWaiter(dead, living);
+        fixture.useShortOffersFor(dead.process());
+        fixture.take(holder);
+        fixture.askBeforeCrash(dead);
+        fixture.ask(living);
+        fixture.crashWaiter(dead, living);
 
-            fixture.release(holder);
+        fixture.release(holder);
 
-            busy(fixture.tryOnce(dead));
-            assertThat(fixture.tryOnce(living)).isInstanceOf(Granted.class);
-        });
+        busy(fixture.tryOnce(dead));
+        assertThat(fixture.tryOnce(living)).isInstanceOf(Granted.class);
     }
 
     @Test
     default void deadHeadIsSkippedAfterExpiry() {
         LockStoreFixture fixture = fixture();
+        fixture.useShortOffers();
         Owner living = owner("p3");
         Owner former = owner("p1");
         fixture.takeBriefly(former, 1);
@@ -230,16 +217,14 @@ public interface FairContract extends LockStoreContract {
         Duration keepFor = Duration.ofSeconds(1);
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
-        fixture.repeatAfterPause(keepFor, () -> {
-            fixture.take(holder);
-            fixture.ask(waiter);
-            answer(fixture.store.release(fixture.key, holder, keepFor));
+        fixture.take(holder);
+        fixture.ask(waiter);
+        long start = fixture.nanoTime();
 
-            AcquireResult early = fixture.ask(waiter);
+        answer(fixture.store.release(fixture.key, holder, keepFor));
 
-            assertThat(early).isInstanceOf(Busy.class);
-        });
         fixture.eventually(() -> fixture.ask(waiter) instanceof Granted);
+        fixture.assertKept(keepFor, start);
     }
 
     @Test
@@ -258,14 +243,12 @@ public interface FairContract extends LockStoreContract {
     default void forcedReleasePassesTheLockOn() {
         LockStoreFixture fixture = fixture();
         Owner waiter = owner("p2");
-        fixture.repeatAfterPause(OFFER, () -> {
-            Granted granted = fixture.take(owner("p1"));
-            fixture.ask(waiter);
+        Granted granted = fixture.take(owner("p1"));
+        fixture.ask(waiter);
 
-            answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
+        answer(fixture.store.forceRelease(fixture.key, granted.firstToken()));
 
-            busy(fixture.tryOnce(owner("p3")));
-            assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
-        });
+        busy(fixture.tryOnce(owner("p3")));
+        assertThat(fixture.tryOnce(waiter)).isInstanceOf(Granted.class);
     }
 }

@@ -63,12 +63,12 @@ public interface LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner owner = owner("p1");
         Granted first = fixture.take(owner, SHORT_LEASE, 5);
+        long start = fixture.nanoTime();
 
         Granted second = fixture.take(owner, LEASE, 5);
 
         assertThat(second.firstToken()).isGreaterThan(first.lastToken());
-        assertThat(answer(fixture.store.inspect(fixture.key)).orElseThrow().leaseLeft())
-                .isGreaterThan(Duration.ofSeconds(20));
+        fixture.assertFullLease(start);
     }
 
     @Test
@@ -133,11 +133,11 @@ public interface LockStoreContract {
     default void renewalExtendsTheLease() {
         LockStoreFixture fixture = fixture();
         Owner owner = owner("p1");
-        fixture.take(owner, Duration.ofSeconds(5), 1);
+        fixture.take(owner, LEASE.dividedBy(2), 1);
+        long start = fixture.nanoTime();
 
         assertThat(fixture.renew(owner)).isEqualTo(RenewalResult.RENEWED);
-        assertThat(answer(fixture.store.inspect(fixture.key)).orElseThrow().leaseLeft())
-                .isGreaterThan(Duration.ofSeconds(20));
+        fixture.assertFullLease(start);
     }
 
     @Test
@@ -181,15 +181,14 @@ public interface LockStoreContract {
         LockStoreFixture fixture = fixture();
         Duration keepFor = Duration.ofSeconds(1);
         Owner owner = owner("p1");
-        fixture.repeatAfterPause(keepFor, () -> {
-            fixture.take(owner);
+        fixture.take(owner);
+        long start = fixture.nanoTime();
 
-            ReleaseOutcome outcome = answer(fixture.store.release(fixture.key, owner, keepFor));
+        ReleaseOutcome outcome = answer(fixture.store.release(fixture.key, owner, keepFor));
 
-            assertThat(outcome).isEqualTo(ReleaseOutcome.RELEASED);
-            busy(fixture.tryOnce(owner("p2")));
-        });
+        assertThat(outcome).isEqualTo(ReleaseOutcome.RELEASED);
         fixture.eventually(() -> fixture.tryOnce(owner("p2")) instanceof Granted);
+        fixture.assertKept(keepFor, start);
     }
 
     @Test
@@ -236,6 +235,7 @@ public interface LockStoreContract {
     default void heldLockHasARecord() {
         LockStoreFixture fixture = fixture();
         String holder = "orders@host-1:4711 | thread \"x\" | ünï";
+        long start = fixture.nanoTime();
         Granted granted = granted(
                 answer(fixture.store.acquire(new AcquireCommand(fixture.key, owner("p1"), LEASE, 3, false, holder))));
         fixture.ask(owner("p2"));
@@ -247,7 +247,8 @@ public interface LockStoreContract {
         assertThat(found.lastToken()).isEqualTo(granted.lastToken());
         assertThat(found.holder()).isEqualTo(holder);
         assertThat(found.since()).isAfter(Instant.EPOCH);
-        assertThat(found.leaseLeft()).isBetween(Duration.ofSeconds(20), LEASE);
+        assertThat(found.leaseLeft()).isLessThanOrEqualTo(LEASE);
+        fixture.assertFullLease(start);
         // A store without a queue does not have to count its waiters.
         assertThat(found.waitingProcesses()).isBetween(fixture.has(LockCapability.FAIR) ? 1L : 0L, 1L);
     }
@@ -338,11 +339,12 @@ public interface LockStoreContract {
         LockStoreFixture fixture = fixture();
         Owner holder = owner("p1");
         Owner waiter = owner("p2");
+        fixture.useShortOffers();
         fixture.take(holder, Duration.ofSeconds(1), 1);
-        fixture.ask(waiter);
+        fixture.ask(waiter, SHORT_LEASE, 1);
         fixture.release(holder);
         fixture.take(waiter, Duration.ofMillis(300), 1);
-        fixture.ask(owner("p3"));
+        fixture.ask(owner("p3"), SHORT_LEASE, 1);
         fixture.endAllSessions();
 
         fixture.eventually(() -> fixture.leftovers().isEmpty());

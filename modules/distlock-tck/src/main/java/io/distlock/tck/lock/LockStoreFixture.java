@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -42,6 +43,9 @@ import org.junit.jupiter.api.BeforeEach;
  * A store whose locks last as long as a session overrides {@link #takeBriefly}, {@link #endLease}, {@link #askBeforeCrash}, {@link
  * #crashWaiter} and {@link #endAllSessions}.
  *
+ * <p>Tests are not retried. A store whose offers or places in a queue expire in real time should let them outlast a test in {@link #newStore},
+ * and override {@link #newStoreWithShortOffers}. Otherwise, a pause that is longer than an offer can fail a test.
+ *
  * <p>Each test needs a new instance, which is JUnit's default, and an empty store. Every wait fails after two minutes. Not thread-safe.
  */
 public abstract class LockStoreFixture {
@@ -58,9 +62,6 @@ public abstract class LockStoreFixture {
     /** Longer than the head of a queue may go without repeating its request. */
     private static final Duration HEAD_IS_DEAD = Duration.ofMillis(2_300);
 
-    /** How long an offer lasts at least. A place in a queue lasts longer. */
-    static final Duration OFFER = Duration.ofSeconds(1);
-
     static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -75,6 +76,14 @@ public abstract class LockStoreFixture {
 
     /** Creates a store as another process would: all stores of a test share their data. The fixture closes it. */
     protected abstract LockStore newStore();
+
+    /**
+     * Creates a store as {@link #newStore} does, but one whose offers and places in a queue expire as in production. Only tests that wait for
+     * this expiry use it, some alongside a store from {@link #newStore}. Calls {@link #newStore} by default.
+     */
+    protected LockStore newStoreWithShortOffers() {
+        return newStore();
+    }
 
     /** Describes each key, row or node that currently exists. Tests wait until this is empty. */
     protected abstract Set<String> leftovers();
@@ -156,6 +165,22 @@ public abstract class LockStoreFixture {
         return home;
     }
 
+    /** Replaces {@link #store} with one whose offers and places in a queue expire soon. */
+    void useShortOffers() {
+        store = openWithShortOffers();
+    }
+
+    /** Sends all further requests of the process to a store whose offers and places in a queue expire soon. */
+    void useShortOffersFor(String process) {
+        homes.put(process, openWithShortOffers());
+    }
+
+    private LockStore openWithShortOffers() {
+        LockStore another = newStoreWithShortOffers();
+        opened.add(another);
+        return another;
+    }
+
     /** Returns the store that receives the owner's requests. */
     protected LockStore storeOf(Owner owner) {
         return homes.getOrDefault(owner.process(), store);
@@ -225,32 +250,39 @@ public abstract class LockStoreFixture {
 
     /** Polls until the condition is true, calling {@link #elapse} between polls. */
     protected void eventually(Callable<Boolean> condition) {
+        poll(condition, () -> elapse(POLL));
+    }
+
+    /** As {@link #eventually}, but advances a virtual clock by less than the limit. Real time is not limited. */
+    void eventuallyOnStoppedClock(Duration limit, Callable<Boolean> condition) {
+        AtomicLong polls = new AtomicLong();
+        poll(condition, () -> elapse(polls.incrementAndGet() < limit.dividedBy(POLL) ? POLL : Duration.ZERO));
+    }
+
+    private static void poll(Callable<Boolean> condition, Runnable betweenPolls) {
         await().pollDelay(Duration.ZERO).pollInterval(POLL).atMost(ANSWER_LIMIT).until(() -> {
             if (condition.call()) {
                 return true;
             }
-            elapse(POLL);
+            betweenPolls.run();
             return false;
         });
     }
 
-    /**
-     * Runs steps whose assertions hold only for a limited time. If one fails after that time, a pause may be the cause, so the steps run
-     * again with a new key, at most three times in all.
-     */
-    void repeatAfterPause(Duration limit, Runnable steps) {
-        for (int attempt = 1; ; attempt++) {
-            long start = nanoTime();
-            try {
-                steps.run();
-                return;
-            } catch (AssertionError e) {
-                if (attempt == 3 || nanoTime() - start < limit.toNanos()) {
-                    throw e;
-                }
-                key = LockKey.of("contract", UUID.randomUUID());
-            }
-        }
+    /** Returns the time since a reading of {@link #nanoTime}. */
+    Duration since(long startNanos) {
+        return Duration.ofNanos(nanoTime() - startNanos);
+    }
+
+    /** Asserts that a keep time has passed. Half of it is enough, because the store may have a coarse clock. */
+    void assertKept(Duration keepFor, long startNanos) {
+        assertThat(since(startNanos)).as("Time for which the lock was kept").isGreaterThan(keepFor.dividedBy(2));
+    }
+
+    /** Asserts that the lock had a lease of about {@link #LEASE} at the given time, however long ago that is. */
+    void assertFullLease(long startNanos) {
+        Duration left = answer(store.inspect(key)).orElseThrow().leaseLeft();
+        assertThat(left.plus(since(startNanos))).as("Lease").isGreaterThan(Duration.ofSeconds(20));
     }
 
     /** Repeats an action for the given time. */

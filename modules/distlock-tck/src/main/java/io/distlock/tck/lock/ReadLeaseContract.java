@@ -1,6 +1,5 @@
 package io.distlock.tck.lock;
 
-import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.SHORT_LEASE;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
@@ -8,6 +7,7 @@ import static io.distlock.tck.lock.LockStoreFixture.granted;
 import static io.distlock.tck.lock.LockStoreFixture.owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.LockCapability;
 import io.distlock.lock.spi.Owner;
@@ -42,27 +42,40 @@ public interface ReadLeaseContract extends ReadWriteContract {
                 () -> answer(fixture.store.inspect(fixture.key)).orElseThrow().holders() == 1);
 
         busy(fixture.tryOnce(owner("p3")));
+        long start = fixture.nanoTime();
         assertThat(fixture.renew(living)).isEqualTo(RenewalResult.RENEWED);
-        assertThat(answer(fixture.store.inspect(fixture.key)).orElseThrow().leaseLeft())
-                .isGreaterThan(Duration.ofSeconds(20));
+        fixture.assertFullLease(start);
+    }
+
+    @Test
+    default void offerToAReaderBlocksAWriter() {
+        LockStoreFixture fixture = fixture();
+        fixture.assume(LockCapability.FAIR);
+        Owner holder = owner("p1");
+        Owner writer = owner("p3");
+        fixture.take(holder);
+        busy(fixture.askToRead(owner("p2")));
+        busy(fixture.ask(writer));
+
+        fixture.release(holder);
+
+        busy(fixture.ask(writer));
     }
 
     @Test
     default void offerToADeadReaderExpires() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
+        fixture.useShortOffers();
         Owner holder = owner("p1");
         Owner dead = owner("p2");
         Owner writer = owner("p3");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            busy(fixture.askToRead(dead));
-            busy(fixture.ask(writer));
+        fixture.take(holder);
+        busy(fixture.askToRead(dead));
+        busy(fixture.ask(writer));
 
-            fixture.release(holder);
+        fixture.release(holder);
 
-            busy(fixture.ask(writer));
-        });
         fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
     }
 
@@ -72,9 +85,13 @@ public interface ReadLeaseContract extends ReadWriteContract {
         fixture.assume(LockCapability.FAIR);
         Owner reading = owner("p1");
         Owner late = owner("p2");
+        Owner dead = owner("p3");
         granted(fixture.askToRead(reading));
-        busy(fixture.ask(owner("p3")));
+        busy(fixture.ask(dead));
         busy(fixture.askToRead(late));
+
+        fixture.useShortOffersFor(dead.process());
+        busy(fixture.ask(dead)); // its last request, which shortens the time for which it keeps its place
 
         fixture.eventually(() -> fixture.askToRead(late) instanceof Granted);
 
@@ -85,14 +102,19 @@ public interface ReadLeaseContract extends ReadWriteContract {
     default void unusedDataOfASharedLockIsRemoved() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
+        fixture.useShortOffers();
         Owner reader = owner("p1");
         Duration lease = Duration.ofSeconds(1);
-        fixture.repeatAfterPause(lease, () -> {
-            granted(fixture.askToRead(reader, lease, true));
-            granted(fixture.askToRead(owner("p2"), SHORT_LEASE, true));
-            busy(fixture.ask(owner("p3")));
-            busy(fixture.askToRead(owner("p4")));
-        });
+        long start = fixture.nanoTime();
+        granted(fixture.askToRead(reader, lease, true));
+        granted(fixture.askToRead(owner("p2"), SHORT_LEASE, true));
+        AcquireResult write = fixture.ask(owner("p3"), SHORT_LEASE, 1);
+        AcquireResult read = fixture.askToRead(owner("p4"), SHORT_LEASE, true);
+        if (write instanceof Granted || read instanceof Granted) {
+            assertThat(fixture.since(start))
+                    .as("Time until a waiter was granted the lock")
+                    .isGreaterThanOrEqualTo(lease);
+        }
         fixture.release(reader);
 
         fixture.eventually(() -> fixture.leftovers().isEmpty());

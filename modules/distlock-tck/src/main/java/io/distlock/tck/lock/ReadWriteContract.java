@@ -1,7 +1,6 @@
 package io.distlock.tck.lock;
 
 import static io.distlock.tck.lock.LockStoreFixture.LEASE;
-import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.granted;
@@ -14,7 +13,6 @@ import io.distlock.lock.spi.LockCapability;
 import io.distlock.lock.spi.LockRecord;
 import io.distlock.lock.spi.Owner;
 import io.distlock.lock.spi.RenewalResult;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -99,20 +97,18 @@ public interface ReadWriteContract extends LockStoreContract {
         Owner reading = owner("p1");
         Owner writer = owner("p2");
         Owner late = owner("p3");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.askToRead(reading);
-            busy(fixture.ask(writer));
+        fixture.askToRead(reading);
+        busy(fixture.ask(writer));
 
-            busy(fixture.askToRead(late));
-            busy(fixture.tryToRead(owner("p4")));
+        busy(fixture.askToRead(late));
+        busy(fixture.tryToRead(owner("p4")));
 
-            fixture.release(reading);
-            busy(fixture.askToRead(late));
-            fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
-            busy(fixture.askToRead(late));
-            fixture.release(writer);
-            fixture.eventually(() -> fixture.askToRead(late) instanceof Granted);
-        });
+        fixture.release(reading);
+        busy(fixture.askToRead(late));
+        fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
+        busy(fixture.askToRead(late));
+        fixture.release(writer);
+        fixture.eventually(() -> fixture.askToRead(late) instanceof Granted);
     }
 
     @Test
@@ -124,27 +120,25 @@ public interface ReadWriteContract extends LockStoreContract {
         Owner second = owner("p3");
         Owner writer = owner("p4");
         Owner third = owner("p5");
-        fixture.repeatAfterPause(OFFER, () -> {
-            fixture.take(holder);
-            busy(fixture.askToRead(first));
-            busy(fixture.askToRead(second));
-            busy(fixture.ask(writer));
-            busy(fixture.askToRead(third));
+        fixture.take(holder);
+        busy(fixture.askToRead(first));
+        busy(fixture.askToRead(second));
+        busy(fixture.ask(writer));
+        busy(fixture.askToRead(third));
 
-            fixture.release(holder);
+        fixture.release(holder);
 
-            fixture.eventually(() -> fixture.askToRead(second) instanceof Granted);
-            fixture.eventually(() -> fixture.askToRead(first) instanceof Granted);
-            busy(fixture.ask(writer));
-            busy(fixture.askToRead(third));
-            fixture.release(first);
-            busy(fixture.ask(writer));
-            fixture.release(second);
-            fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
-            busy(fixture.askToRead(third));
-            fixture.release(writer);
-            fixture.eventually(() -> fixture.askToRead(third) instanceof Granted);
-        });
+        fixture.eventually(() -> fixture.askToRead(second) instanceof Granted);
+        fixture.eventually(() -> fixture.askToRead(first) instanceof Granted);
+        busy(fixture.ask(writer));
+        busy(fixture.askToRead(third));
+        fixture.release(first);
+        busy(fixture.ask(writer));
+        fixture.release(second);
+        fixture.eventually(() -> fixture.ask(writer) instanceof Granted);
+        busy(fixture.askToRead(third));
+        fixture.release(writer);
+        fixture.eventually(() -> fixture.askToRead(third) instanceof Granted);
     }
 
     @Test
@@ -264,17 +258,13 @@ public interface ReadWriteContract extends LockStoreContract {
     @Test
     default void readThatIsKeptOutlivesItsRelease() {
         LockStoreFixture fixture = fixture();
-        Duration keepFor = Duration.ofMillis(300);
         Owner reader = owner("p1");
-        fixture.repeatAfterPause(keepFor, () -> {
-            fixture.askToRead(reader);
+        fixture.askToRead(reader);
 
-            assertThat(answer(fixture.store.release(fixture.key, reader, keepFor)))
-                    .isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(answer(fixture.store.release(fixture.key, reader, LEASE))).isEqualTo(ReleaseOutcome.RELEASED);
 
-            busy(fixture.tryOnce(owner("p2")));
-            granted(fixture.tryToRead(owner("p3")));
-        });
+        busy(fixture.tryOnce(owner("p2")));
+        granted(fixture.tryToRead(owner("p3")));
     }
 
     @Test

@@ -2,36 +2,30 @@ package io.distlock.tck.lock;
 
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.owner;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.lock.LockKey;
 import io.distlock.lock.spi.LockCapability;
 import io.distlock.lock.spi.Owner;
 import java.time.Duration;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests for {@link LockCapability#RECALL}: a holder is notified of a waiter immediately, rather than at the next poll. */
+/**
+ * Tests for {@link LockCapability#RECALL}: a holder is notified of a waiter immediately, rather than at the next poll.
+ *
+ * <p>The tests do not measure real time. If the store also polls for waiters as a fallback, make that interval longer than a test in {@link
+ * LockStoreFixture#newStore}, so that only the notification can pass them.
+ */
 public interface RecallContract extends HintsContract {
 
-    /** One fast notification is enough, so that a busy machine does not fail the test. */
+    /** The holder sends no renewal, the waiter does not ask again, and a virtual clock stops before a poll would be due. */
     @Test
     default void holderIsNotifiedPromptly() {
         LockStoreFixture fixture = fixture();
         RecordedHints hints = fixture.listen("p1");
-        Duration limit = Duration.ofMillis(250);
-        Duration latency = limit;
+        Owner holder = owner("p1");
+        fixture.take(holder);
 
-        for (int round = 0; round < 100 && latency.compareTo(limit) >= 0; round++) {
-            fixture.key = LockKey.of("contract", UUID.randomUUID());
-            Owner holder = owner("p1");
-            fixture.take(holder);
-            busy(fixture.ask(owner("p2")));
-            long start = fixture.nanoTime();
-            fixture.eventually(() -> hints.has("contended", fixture.key, holder));
-            latency = Duration.ofNanos(fixture.nanoTime() - start);
-        }
+        busy(fixture.ask(owner("p2")));
 
-        assertThat(latency).isLessThan(limit);
+        fixture.eventuallyOnStoppedClock(Duration.ofMillis(250), () -> hints.has("contended", fixture.key, holder));
     }
 }

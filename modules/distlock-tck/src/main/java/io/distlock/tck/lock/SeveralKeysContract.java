@@ -1,7 +1,6 @@
 package io.distlock.tck.lock;
 
 import static io.distlock.tck.lock.LockStoreFixture.LEASE;
-import static io.distlock.tck.lock.LockStoreFixture.OFFER;
 import static io.distlock.tck.lock.LockStoreFixture.answer;
 import static io.distlock.tck.lock.LockStoreFixture.busy;
 import static io.distlock.tck.lock.LockStoreFixture.granted;
@@ -73,19 +72,17 @@ public interface SeveralKeysContract extends LockStoreContract {
     default void ownerIsQueuedForTheBusyLock() {
         LockStoreFixture fixture = fixture();
         fixture.assume(LockCapability.FAIR);
-        fixture.repeatAfterPause(OFFER, () -> {
-            List<LockKey> keys = joinableKeys(2);
-            fixture.key = keys.get(0);
-            Owner holder = owner("p1");
-            Owner waiter = owner("p2");
-            fixture.take(holder);
-            assertThat(takeTogether(waiter, keys, true)).hasSize(1);
+        List<LockKey> keys = joinableKeys(2);
+        fixture.key = keys.get(0);
+        Owner holder = owner("p1");
+        Owner waiter = owner("p2");
+        fixture.take(holder);
+        assertThat(takeTogether(waiter, keys, true)).hasSize(1);
 
-            fixture.release(holder);
+        fixture.release(holder);
 
-            busy(fixture.ask(owner("p3")));
-            assertThat(takeTogether(waiter, keys, true)).hasSize(2).allSatisfy(LockStoreFixture::granted);
-        });
+        busy(fixture.ask(owner("p3")));
+        assertThat(takeTogether(waiter, keys, true)).hasSize(2).allSatisfy(LockStoreFixture::granted);
     }
 
     @Test
@@ -110,21 +107,20 @@ public interface SeveralKeysContract extends LockStoreContract {
     @Test
     default void oneOfSeveralIsKept() {
         LockStoreFixture fixture = fixture();
-        Duration keepFor = Duration.ofMillis(300);
-        fixture.repeatAfterPause(keepFor, () -> {
-            List<LockKey> keys = joinableKeys(2);
-            Owner owner = owner("p1");
-            takeTogether(owner, keys, false);
+        Duration keepFor = Duration.ofSeconds(1);
+        List<LockKey> keys = joinableKeys(2);
+        Owner owner = owner("p1");
+        takeTogether(owner, keys, false);
+        long start = fixture.nanoTime();
 
-            answer(fixture.store.releaseTogether(
-                    List.of(new GiveUp(keys.get(0), owner, keepFor), new GiveUp(keys.get(1), owner, Duration.ZERO))));
+        answer(fixture.store.releaseTogether(
+                List.of(new GiveUp(keys.get(0), owner, keepFor), new GiveUp(keys.get(1), owner, Duration.ZERO))));
 
-            fixture.key = keys.get(1);
-            granted(fixture.tryOnce(owner("p2")));
-            fixture.key = keys.get(0);
-            busy(fixture.tryOnce(owner("p2")));
-        });
+        fixture.key = keys.get(1);
+        granted(fixture.tryOnce(owner("p2")));
+        fixture.key = keys.get(0);
         fixture.eventually(() -> fixture.tryOnce(owner("p2")) instanceof Granted);
+        fixture.assertKept(keepFor, start);
     }
 
     @Test

@@ -121,25 +121,34 @@ public abstract class VersionStoreContract {
     }
 
     @Test
+    void repeatedMarkIsTheSameMark() {
+        long version = version();
+        Owner owner = owner();
+        mark(version, owner, LEASE);
+
+        assertThat(mark(version, owner, LEASE)).isInstanceOf(MarkResult.Marked.class);
+        assertThat(answer(other.read(key, KEEP))).isInstanceOf(VersionReading.Committing.class);
+        assertThat(answer(store.publish(key, owner))).isEqualTo(PublishResult.PUBLISHED);
+    }
+
+    @Test
     void repeatedMarkIsTheSameMarkWithANewLease() {
         Duration first = Duration.ofSeconds(1);
-        for (int attempt = 1; ; attempt++) {
-            long version = version();
-            Owner owner = owner();
-            long start = System.nanoTime();
-            mark(version, owner, first);
+        long version = version();
+        Owner owner = owner();
+        long start = System.nanoTime();
+        mark(version, owner, first);
 
-            MarkResult repeated = mark(version, owner, LEASE);
+        MarkResult repeated = mark(version, owner, LEASE);
 
-            // A pause can end the first lease before the mark is repeated.
-            if (repeated instanceof MarkResult.Marked || attempt == 3 || System.nanoTime() - start < first.toNanos()) {
-                assertThat(repeated).isInstanceOf(MarkResult.Marked.class);
-                break;
-            }
+        if (repeated instanceof MarkResult.Marked) {
+            elapse(first.plus(SHORT));
+            assertThat(answer(other.read(key, KEEP))).isInstanceOf(VersionReading.Committing.class);
+        } else {
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .as("Time until the repeated mark was rejected")
+                    .isGreaterThanOrEqualTo(first);
         }
-        elapse(first.plus(SHORT));
-
-        assertThat(answer(other.read(key, KEEP))).isInstanceOf(VersionReading.Committing.class);
     }
 
     @Test
