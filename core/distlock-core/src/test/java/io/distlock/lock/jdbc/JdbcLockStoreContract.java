@@ -106,6 +106,23 @@ abstract class JdbcLockStoreContract extends LockStoreFixture
 
     @Test
     void serverIsAskedWhetherItKeepsCommits() {
+        if (database.platform().equals("h2")) {
+            assertThat(answer(store.warnings())).isEmpty(); // H2 has no such settings
+            return;
+        }
+        // The PostgreSQL test server runs without fsync. MySQL and MariaDB are durable, so their response is replaced.
+        RecordedSql sql = new RecordedSql();
+        sql.rewrite(text -> text.contains("innodb_flush_log_at_trx_commit")
+                ? "SELECT 'innodb_flush_log_at_trx_commit', '2'"
+                : text);
+
+        try (LockStore forgetful = JdbcLockStore.create(sql.record(database.dataSource()), OPTIONS)) {
+            assertThat(answer(forgetful.warnings()))
+                    .singleElement()
+                    .asString()
+                    .contains("may forget locks")
+                    .containsAnyOf("fsync is off", "innodb_flush_log_at_trx_commit is 2");
+        }
         assertThat(answer(store.warnings())).allMatch(warning -> warning.contains("may forget locks"));
     }
 

@@ -80,6 +80,14 @@ public record LockDatabase(HikariDataSource pool, Runnable stop) implements Auto
         }
     }
 
+    String platform() {
+        try (Connection connection = pool.getConnection()) {
+            return SqlDialect.of(connection).platform();
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     public void execute(String sql) {
         try (Connection connection = pool.getConnection();
                 Statement statement = connection.createStatement()) {
