@@ -44,7 +44,7 @@ class PostgresHintsIT extends LockStoreFixture {
 
     @Override
     protected LockStore newStore() {
-        return JdbcLockStore.create(database.dataSource(), JdbcLockStoreContract.OPTIONS);
+        return new JdbcLockStore(database.dataSource(), JdbcLockStoreContract.OPTIONS, TestTimeout.NEVER);
     }
 
     @Override

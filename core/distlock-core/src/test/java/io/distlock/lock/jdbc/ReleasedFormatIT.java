@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.SqlRecords;
 import io.distlock.devservers.StoredRecords;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
@@ -79,8 +80,10 @@ class ReleasedFormatIT extends LockStoreFixture {
 
     @Override
     protected LockStore newStore() {
-        return JdbcLockStore.create(
-                database.dataSource(), JdbcLockStoreOptions.defaults().withCommandTimeout(Duration.ofSeconds(20)));
+        return new JdbcLockStore(
+                database.dataSource(),
+                JdbcLockStoreOptions.defaults().withCommandTimeout(Duration.ofSeconds(20)),
+                TestTimeout.NEVER);
     }
 
     @Override
@@ -168,15 +171,10 @@ class ReleasedFormatIT extends LockStoreFixture {
         assertThat(answer(versions.publish(MARKED, HOLDER))).isEqualTo(PublishResult.PUBLISHED);
     }
 
-    /** Retries if the machine was so slow that a waiter may have expired in between. */
     private StoredRecords write() {
-        eventually(() -> {
-            database.execute("DELETE FROM distlock_lock");
-            store = open();
-            long start = nanoTime();
-            writeQueues();
-            return nanoTime() - start < Duration.ofMillis(900).toNanos();
-        });
+        database.execute("DELETE FROM distlock_lock");
+        store = open();
+        writeQueues();
         granted(acquire(HELD, HOLDER, false));
         granted(acquire(KEPT, HOLDER, false));
         answer(store.release(KEPT, HOLDER, LEASE));

@@ -101,7 +101,7 @@ class WritePathIT extends LockStoreFixture {
 
     @Override
     protected LockStore newStore() {
-        return JdbcLockStore.create(sql.record(database.dataSource()), OPTIONS);
+        return new JdbcLockStore(sql.record(database.dataSource()), OPTIONS, TestTimeout.NEVER);
     }
 
     @Override

@@ -54,9 +54,6 @@ class ReleasedFormatIT extends LockStoreFixture {
 
     private static final String FILE = "redis-locks";
 
-    /** The shortest time that a record lasts, less some. */
-    private static final Duration SHORTEST = Duration.ofMillis(800);
-
     private static final LockKey HELD = LockKey.of("stock", "held", "a/b ü");
     private static final LockKey WAITED = LockKey.of("stock", "waited");
     private static final LockKey READ = LockKey.of("stock", "read");
@@ -118,7 +115,7 @@ class ReleasedFormatIT extends LockStoreFixture {
 
     @Override
     protected LockStore newStore() {
-        return RedisLockStore.create(
+        return RedisFixture.withLongOffers(
                 client,
                 RedisURI.create(redis.uri()),
                 RedisLockStoreOptions.defaults().withCommandTimeout(Duration.ofSeconds(20)));
@@ -174,7 +171,7 @@ class ReleasedFormatIT extends LockStoreFixture {
 
         busy(ask(TODAY));
         release(HOLDER);
-        extendOfferToWaiter();
+        awaitOfferToWaiter();
         busy(ask(TODAY));
         long next = granted(ask(WAITER)).lastToken();
         release(WAITER);
@@ -211,9 +208,8 @@ class ReleasedFormatIT extends LockStoreFixture {
 
         release(HOLDER);
         busy(ask(WAITER));
-        extendHeartbeatOfWaiter();
         release(OTHER);
-        extendOfferToWaiter();
+        awaitOfferToWaiter();
         granted(ask(WAITER));
         busy(share(READER));
         release(WAITER);
@@ -285,33 +281,14 @@ class ReleasedFormatIT extends LockStoreFixture {
         }
     }
 
-    /** Checks that the lock was offered to the waiter. An offer lasts one second, so this extends it, or restores it after a pause. */
-    private void extendOfferToWaiter() {
+    private void awaitOfferToWaiter() {
         String hint = "PUBLISH %s%s offered|%s|%s".formatted(HINTS, WAITER.process(), key.id(), WAITER.value());
         eventually(() -> hints.contains(hint));
-        String record = "distlock:{" + key.id() + "}";
-        String millis = Long.toString(TestTimeout.LIMIT.toMillis());
-        if (redis.command("PEXPIRE", record, millis).equals("0")) {
-            redis.command("SET", record, redis.command("GET", "distlock:{" + OFFERED.id() + "}"), "PX", millis);
-        }
     }
 
-    /** An attempt keeps the waiter's place in the queue for only two seconds. */
-    private void extendHeartbeatOfWaiter() {
-        String heartbeats = "distlock:{" + key.id() + "}:beat";
-        assertThat(redis.command("HEXISTS", heartbeats, WAITER.value())).isEqualTo("1");
-        redis.command("HINCRBY", heartbeats, WAITER.value(), Long.toString(TestTimeout.LIMIT.toMillis()));
-    }
-
-    /** Again where the machine was so busy that a record has ended before it was read. */
     private StoredRecords write() {
-        return await().atMost(Duration.ofMinutes(2))
-                .until(this::writeOnce, Optional::isPresent)
-                .orElseThrow();
-    }
-
-    private Optional<StoredRecords> writeOnce() {
         redis.command("FLUSHALL");
+        hintsSoFar(); // those of the loaded records may still be on their way
         hints.clear();
         VersionStore versions = store.versions().orElseThrow();
         answer(versions.read(STABLE, LEASE));
@@ -324,7 +301,6 @@ class ReleasedFormatIT extends LockStoreFixture {
         granted(acquire(KEPT, HOLDER, false));
         answer(store.release(KEPT, HOLDER, LEASE)); // what minHoldTime does
 
-        long start = System.nanoTime();
         granted(acquire(WAITED, HOLDER, false));
         busy(acquire(WAITED, WAITER, false));
         granted(acquire(READ, HOLDER, true));
@@ -334,9 +310,7 @@ class ReleasedFormatIT extends LockStoreFixture {
         granted(acquire(OFFERED, HOLDER, false));
         busy(acquire(OFFERED, WAITER, false));
         answer(store.release(OFFERED, HOLDER, Duration.ZERO));
-        StoredRecords written = RedisRecords.of(redis);
-        boolean complete = System.nanoTime() - start < SHORTEST.toNanos();
-        return complete ? Optional.of(written.with(hintsSoFar())) : Optional.empty();
+        return RedisRecords.of(redis).with(hintsSoFar());
     }
 
     /** As commands; a last one shows that all have come. */

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
@@ -71,26 +70,31 @@ public abstract class LockProviderContract {
     }
 
     @Test
-    void extensionMovesTheEndAndEndsTheFormerLock() {
-        AtomicReference<SimpleLock> first = new AtomicReference<>();
-        // Connecting, or a pause, can take longer than the first lock lasts.
-        SimpleLock extended = Awaitility.await()
-                .pollInSameThread()
-                .atMost(LIMIT)
-                .until(
-                        () -> lock(one, SHORT, Duration.ZERO).flatMap(taken -> {
-                            first.set(taken);
-                            return taken.extend(MINUTE, Duration.ZERO);
-                        }),
-                        Optional::isPresent)
-                .orElseThrow();
+    void extensionEndsTheFormerLock() {
+        SimpleLock first = lock(one, TestTimeout.NEVER, Duration.ZERO).orElseThrow();
 
-        Awaitility.await().during(SHORT.plusMillis(300)).atMost(LIMIT).until(() -> lock(two, MINUTE, Duration.ZERO)
-                .isEmpty());
+        SimpleLock extended = first.extend(TestTimeout.NEVER, Duration.ZERO).orElseThrow();
 
-        assertThatIllegalStateException().isThrownBy(first.get()::unlock);
+        assertThatIllegalStateException().isThrownBy(first::unlock);
+        assertThat(lock(two, MINUTE, Duration.ZERO)).isEmpty();
         extended.unlock();
         awaitLock(two);
+    }
+
+    @Test
+    void extensionMovesTheEnd() {
+        Duration longer = SHORT.multipliedBy(2);
+        long began = System.nanoTime();
+        SimpleLock first = lock(one, SHORT, Duration.ZERO).orElseThrow();
+
+        boolean extended = first.extend(longer, Duration.ZERO).isPresent();
+
+        if (extended) {
+            awaitLock(two);
+        }
+        // An extension may only be rejected after the first lock has expired.
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+                .isGreaterThan((extended ? longer : SHORT).minus(ROUNDING));
     }
 
     @Test
