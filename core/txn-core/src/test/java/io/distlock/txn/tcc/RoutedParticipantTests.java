@@ -72,6 +72,12 @@ class RoutedParticipantTests extends LedgerContract {
         return steps;
     }
 
+    /** The fingerprint in a stored branch number is a hash of this text. */
+    @Test
+    void storeIdentityIsTheSameInEveryRelease() {
+        assertThat(ledger(true).participants().get(0).storeIdentity()).contains("routed:default,north,south");
+    }
+
     @Test
     void instanceThatLacksATenantHasAnotherStoreIdentity() {
         TransactionParticipant participant = ledger(true).participants().get(0);
