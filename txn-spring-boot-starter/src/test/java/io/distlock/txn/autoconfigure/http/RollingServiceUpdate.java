@@ -7,9 +7,11 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.ReleasedBuild;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.WorkerEvent;
 import io.distlock.devservers.WorkerProcess;
+import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +32,24 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class RollingServiceUpdate {
 
     private enum Version {
-        /** The released build, under JTA. */
-        OLD,
+        OLD_JTA,
+        OLD_JOINED,
         JTA,
-        JOINED
+        JOINED;
+
+        boolean isReleased() {
+            return this == OLD_JTA || this == OLD_JOINED;
+        }
+
+        boolean isJoined() {
+            return this == OLD_JOINED || this == JOINED;
+        }
     }
 
+    /** One release introduced both joined connections and store fingerprints. */
+    private final boolean releaseHasJoinedMode = ReleasedBuild.has(JoinedConnectionsAutoConfiguration.class);
+
+    private final Version old = releaseHasJoinedMode ? Version.OLD_JOINED : Version.OLD_JTA;
     private final List<String> committed = new ArrayList<>();
     private DatabaseServer server;
     private Service order;
@@ -51,8 +65,8 @@ class RollingServiceUpdate {
         stock = new Service("stock");
         account = new Service("account");
         services = List.of(order, stock, account);
-        order.launch(Version.OLD);
-        stock.launch(Version.OLD);
+        order.launch(Version.OLD_JTA);
+        stock.launch(old);
         account.launch(Version.JOINED);
         services.forEach(Service::awaitReady);
     }
@@ -66,10 +80,14 @@ class RollingServiceUpdate {
     @Test
     void transactionsStayAtomicDuringAnUpgradeAndADowngrade() {
         replace(order, Version.JTA, stock);
-        assertThat(services).extracting(service -> service.version).containsExactlyInAnyOrder(Version.values());
+        assertThat(services).extracting(service -> service.version).containsExactly(Version.JTA, old, Version.JOINED);
         services.forEach(this::commitAndRollBack);
         replace(stock, Version.JOINED, order);
-        replace(account, Version.OLD, stock);
+        replace(account, old, stock);
+        if (releaseHasJoinedMode) {
+            replace(order, Version.OLD_JTA, account);
+            services.forEach(this::commitAndRollBack);
+        }
     }
 
     private void commitAndRollBack(Service initiator) {
@@ -190,13 +208,20 @@ class RollingServiceUpdate {
                     "distlock.txn.recovery.patience=1h",
                     "distlock.txn.http.clock-skew=0s"));
             properties.addAll(
-                    nextVersion == Version.JOINED
+                    nextVersion.isJoined()
                             ? List.of("distlock.txn.services=order,stock,account", "distlock.txn.secret=" + Pod.SECRET)
                             : List.of(
                                     "distlock.txn.log.scope=service",
                                     "distlock.txn.xa.enabled=true",
                                     "distlock.txn.http.enabled=true",
                                     "distlock.txn.http.secret=" + Pod.SECRET));
+            if (releaseHasJoinedMode && nextVersion.isJoined()) {
+                // With the outbox as a second store, a successor acknowledges COMMIT only if it recognizes the
+                // fingerprint.
+                properties.add("distlock.txn.messages.enabled=true");
+                // On PostgreSQL, the script of the branch table would wait for the predecessor's prepared branches.
+                properties.add("distlock.txn.tcc.initialize-schema=" + (instances == 0 ? "always" : "never"));
+            }
             for (Service peer : peers()) {
                 properties.add("distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url()));
                 properties.add("distlock.txn.http.targets.%s.connect-timeout=2m".formatted(peer.name));
@@ -206,7 +231,7 @@ class RollingServiceUpdate {
             }
             version = nextVersion;
             process = WorkerProcess.launch(
-                    "%s-%s-%d".formatted(version.name().toLowerCase(Locale.ROOT), name, ++instances),
+                    "%s-%s-%d".formatted(version.name().toLowerCase(Locale.ROOT).replace('_', '-'), name, ++instances),
                     ServiceWorker.class,
                     List.of(),
                     properties.toArray(String[]::new));
@@ -216,7 +241,7 @@ class RollingServiceUpdate {
             WorkerEvent ready = process.await("ready", "service");
             assertThat(Boolean.parseBoolean(ready.value("released")))
                     .as("whether the %s instance of %s runs on the released build", version, name)
-                    .isEqualTo(version == Version.OLD);
+                    .isEqualTo(version.isReleased());
             address.pods.clear();
             address.pods.add((int) ready.number("port"));
         }
