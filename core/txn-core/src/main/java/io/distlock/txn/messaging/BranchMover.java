@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves messages of the released format to the front of their lanes. Their keys are unknown until then, so all later messages wait for this.
+ * Moves messages of the unordered format to the front of their lanes. Their keys are unknown until then, so all later messages wait for this.
  * It also releases the held messages of a branch that an instance without the ordered format has committed.
  * Confined to the relay's thread.
  */

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Delivers the released format, in which a row holds the messages of a call. The instance that commits a row delivers it, in the order of
+ * Delivers the unordered format, in which a row holds the messages of a call. The instance that commits a row delivers it, in the order of
  * its commits. A row that nobody has updated for the retry interval has failed or lost its instance, and any instance takes it over.
  * Confined to the relay's thread, except where stated.
  */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Writes the released format. Each message is written at once, so that it follows any savepoint. Appending rewrites a row, so messages go
+ * Writes the unordered format. Each message is written at once, so that it follows any savepoint. Appending rewrites a row, so messages go
  * to small rows first. Before the commit these are merged, because only the messages of one row keep their order after a failure.
  */
 final class LocalBranchMessages implements LocalMessages {

@@ -16,7 +16,7 @@ final class MessageBuffer {
     private int numbers;
     private int length;
 
-    /** @param isOrdered false if all messages must fit in one row of the released format */
+    /** @param isOrdered false if all messages must fit in one row of the unordered format */
     MessageBuffer(BranchId branch, boolean isOrdered) {
         this.branch = branch;
         this.isOrdered = isOrdered;

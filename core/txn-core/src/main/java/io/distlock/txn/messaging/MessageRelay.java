@@ -147,7 +147,7 @@ public final class MessageRelay {
         }
     }
 
-    /** Announces a row of the released format that this instance has just committed. Does not block. */
+    /** Announces a row of the unordered format that this instance has just committed. Does not block. */
     void committed(BranchId branch, String lane, int length) {
         Run run = current;
         if (run != null && run.parts.released() instanceof BranchSource source) {
@@ -155,7 +155,7 @@ public final class MessageRelay {
         }
     }
 
-    /** Reports a transaction that keeps appending to one row of the released format. */
+    /** Reports a transaction that keeps appending to one row of the unordered format. */
     void warnOfRewrites() {
         rewriteWarnings.warn(
                 "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that"

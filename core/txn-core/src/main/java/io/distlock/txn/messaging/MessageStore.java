@@ -12,7 +12,7 @@ interface MessageStore {
 
     enum State {
         READY,
-        /** Its transaction is undecided, or older messages of the released format have to go first. */
+        /** Its transaction is undecided, or older messages of the unordered format have to go first. */
         HELD,
         /** It has failed, and its retry is not due. */
         POSTPONED

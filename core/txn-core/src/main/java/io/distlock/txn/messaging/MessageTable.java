@@ -124,7 +124,7 @@ public final class MessageTable implements MessageStore {
         return insert(connection, table, branch, messages, held, null);
     }
 
-    /** Inserts messages of the released format ahead of all others in their lanes, in the order of their creation. */
+    /** Inserts messages of the unordered format ahead of all others in their lanes, in the order of their creation. */
     void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
             throws SQLException {
         var unused = insert(

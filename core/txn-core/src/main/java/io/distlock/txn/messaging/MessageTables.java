@@ -5,7 +5,7 @@ import io.distlock.txn.tcc.OutboxTable;
 /**
  * Where the messages of one service are stored.
  *
- * @param branches the released format, and the state of distributed transactions in both formats
+ * @param branches the unordered format, and the state of distributed transactions in both formats
  * @param messages the ordered format, whose tables need not exist unless it is written
  * @param isOrdered whether new messages are written in the ordered format
  */

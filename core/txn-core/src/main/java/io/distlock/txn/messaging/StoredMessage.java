@@ -66,7 +66,7 @@ public record StoredMessage(String id, String broker, String template, String de
         return fields.containsKey(ROUTING_KEY) ? destination + "/" + fields.get(ROUTING_KEY) : destination;
     }
 
-    /** The lane in the head of the released format. Its part before the last slash identifies the destination. */
+    /** The lane in the head of the unordered format. Its part before the last slash identifies the destination. */
     String lane() {
         return "%s/%08x/%d"
                 .formatted(

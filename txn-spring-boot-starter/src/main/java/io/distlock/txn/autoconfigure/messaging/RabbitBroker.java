@@ -39,7 +39,7 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     private static final Log logger = LogFactory.getLog(RabbitBroker.class);
     private static final String BODY = "body";
 
-    /** Stored only if false. Released versions ignore it. */
+    /** Stored only if false. Releases that predate this field ignore it. */
     private static final String MANDATORY = "mandatory";
 
     /** In AMQP's wire format, which keeps the types of header values. */
