@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class GroupRegisterTests {
 
     private static final RegisterKey KEY = RegisterKey.of("k");
-    private static final PaxosOptions OPTIONS = PaxosOptions.defaults().withRoundTimeout(Duration.ofSeconds(2));
+    private static final PaxosOptions OPTIONS =
+            PaxosOptions.defaults().withRoundTimeout(TestTimeout.LIMIT).withOperationTimeout(TestTimeout.LIMIT);
 
     private final PaxosRuntime runtime = PaxosRuntime.system();
     private final List<Switched> nodes = List.of(new Switched("a"), new Switched("b"), new Switched("c"));

@@ -17,8 +17,6 @@ import io.distlock.consensus.paxos.Reply;
 import io.distlock.consensus.paxos.Request;
 import io.distlock.consensus.spi.AcceptorNode;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.simulation.Simulation;
-import io.distlock.simulation.VirtualProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,7 @@ class PaxosRegisterTests {
 
     private static final RegisterKey KEY = RegisterKey.of("k");
     private static final PaxosOptions OPTIONS = PaxosOptions.defaults()
-            .withRoundTimeout(Duration.ofSeconds(5))
+            .withRoundTimeout(Duration.ofSeconds(20))
             .withOperationTimeout(Duration.ofSeconds(30))
             .withBackOffMax(Duration.ofMillis(20));
 
@@ -47,6 +45,7 @@ class PaxosRegisterTests {
             OPTIONS.withRoundTimeout(Duration.ofMillis(200)).withOperationTimeout(Duration.ofSeconds(1));
 
     private final PaxosRuntime runtime = PaxosRuntime.system();
+    private final AtomicLong clockNanos = new AtomicLong();
     private final List<MemoryAcceptorNode> memories = List.of(node("a"), node("b"), node("c"));
     private final List<Deaf> nodes = memories.stream().map(Deaf::new).toList();
     private final PaxosCluster cluster =
@@ -138,28 +137,26 @@ class PaxosRegisterTests {
 
     @Test
     void unansweredAcceptIsUnknownAndFoundOutByRepeating() {
-        // In virtual time, a pause cannot end the operation before it has proposed its value.
-        Simulation simulation = Simulation.withSeed(1);
-        VirtualProcess process = simulation.process("proposer");
-        PaxosRuntime virtual =
-                new PaxosRuntime(process.scheduler(), process::nanoTime, process, simulation.newRandom());
-        List<Deaf> acceptors = Stream.of("a", "b", "c")
-                .map(name -> new Deaf(new MemoryAcceptorNode(name, process)))
-                .toList();
-        Configuration group =
-                run(simulation, new PaxosCluster("g", List.copyOf(acceptors), OPTIONS, virtual).bootstrap());
-        PaxosRegister hasty = new PaxosRegister(List.copyOf(acceptors), group, HASTY, virtual);
-        PaxosRegister other = new PaxosRegister(List.copyOf(acceptors), group, OPTIONS, virtual);
-        acceptors.forEach(node -> node.hears = request -> !(request instanceof Request.Accept));
+        PaxosRegister manual = newRegisterOnManualClock(HASTY);
+        CompletableFuture<Void> proposed = new CompletableFuture<>();
+        nodes.forEach(node -> node.hears = request -> {
+            if (request instanceof Request.Accept) {
+                proposed.complete(null);
+                return false;
+            }
+            return true;
+        });
 
-        RegisterResult first = run(simulation, hasty.compareAndSet(KEY, Optional.empty(), Optional.of("a")));
-        acceptors.forEach(node -> node.hears = request -> true);
+        CompletionStage<RegisterResult> attempt = manual.compareAndSet(KEY, Optional.empty(), Optional.of("a"));
+        await(proposed);
+        clockNanos.addAndGet(HASTY.operationTimeout().toNanos());
+        RegisterResult first = await(attempt);
+        nodes.forEach(node -> node.hears = request -> true);
 
         assertThat(first).isInstanceOfSatisfying(Unknown.class, unknown -> {
             assertThat(unknown.request().proposedAt()).isPositive();
-            assertThat(run(simulation, other.compareAndSet(unknown.request(), KEY, Optional.empty(), Optional.of("a"))))
-                    .isInstanceOfSatisfying(
-                            Chosen.class, chosen -> assertThat(chosen.value()).contains("a"));
+            assertThat(value(register.compareAndSet(unknown.request(), KEY, Optional.empty(), Optional.of("a"))))
+                    .contains("a");
         });
     }
 
@@ -190,11 +187,12 @@ class PaxosRegisterTests {
 
     @Test
     void operationsBeyondTheBoundAreRefused() {
-        PaxosRegister narrow = newRegister(register.configuration(), HASTY.withOperationsMax(1));
+        PaxosRegister narrow = newRegisterOnManualClock(HASTY.withOperationsMax(1));
         nodes.forEach(node -> node.hears = request -> false);
         CompletionStage<RegisterResult> first = narrow.get(KEY);
 
         assertThat(await(narrow.get(KEY))).isEqualTo(new NotApplied(Reason.OVERLOADED));
+        clockNanos.addAndGet(HASTY.operationTimeout().toNanos());
         assertThat(await(first)).isEqualTo(new NotApplied(Reason.UNAVAILABLE));
     }
 
@@ -292,6 +290,12 @@ class PaxosRegisterTests {
         return new PaxosRegister(List.copyOf(nodes), configuration, options, runtime);
     }
 
+    /** Creates a register whose timeouts expire only after the test advances {@link #clockNanos}. */
+    private PaxosRegister newRegisterOnManualClock(PaxosOptions options) {
+        PaxosRuntime manual = new PaxosRuntime(runtime.timer(), clockNanos::get, runtime.callbacks(), runtime.random());
+        return new PaxosRegister(List.copyOf(nodes), register.configuration(), options, manual);
+    }
+
     private Optional<String> value(CompletionStage<RegisterResult> result) {
         return ((Chosen) await(result)).value();
     }
@@ -300,12 +304,6 @@ class PaxosRegisterTests {
         return stage.toCompletableFuture()
                 .orTimeout(TestTimeout.SECONDS, TimeUnit.SECONDS)
                 .join();
-    }
-
-    private static <T> T run(Simulation simulation, CompletionStage<T> stage) {
-        CompletableFuture<T> result = stage.toCompletableFuture();
-        assertThat(simulation.runUntil(result::isDone, TestTimeout.LIMIT)).isTrue();
-        return result.join();
     }
 
     private static Optional<String> increment(Optional<String> found) {

@@ -128,12 +128,12 @@ class ConsensusAutoConfigurationTests {
 
     @Test
     void failFastEndsTheStartWithoutMajority() {
-        // Equal timeouts allow one round, which ends as soon as all nodes have responded.
+        // With equal timeouts there is one inspection, which ends as soon as all nodes have responded.
         memory.withPropertyValues(
                         "distlock.consensus.fail-fast=true",
-                        "distlock.consensus.timeout=2m",
-                        "distlock.consensus.round-timeout=2m",
-                        "distlock.consensus.command-timeout=2m")
+                        "distlock.consensus.timeout=1m",
+                        "distlock.consensus.round-timeout=1m",
+                        "distlock.consensus.command-timeout=1m")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +42,15 @@ final class Acceptors implements AutoCloseable {
             .withOperationTimeout(Duration.ofSeconds(2))
             .withBackOffMax(Duration.ofMillis(50));
 
-    private final PaxosRuntime runtime = PaxosRuntime.system();
+    private final PaxosRuntime runtime;
     private final PaxosOptions options;
     private final @Nullable RedisClient client;
     private final List<CountingNode> nodes;
     private final List<PaxosRegister> opened = new ArrayList<>(); // guarded by itself
 
-    private Acceptors(PaxosOptions options, @Nullable RedisClient client, Stream<AcceptorNode> nodes) {
+    private Acceptors(
+            PaxosOptions options, PaxosRuntime runtime, @Nullable RedisClient client, Stream<AcceptorNode> nodes) {
+        this.runtime = runtime;
         this.options = options;
         this.client = client;
         this.nodes = nodes.map(CountingNode::new).toList();
@@ -55,8 +58,15 @@ final class Acceptors implements AutoCloseable {
     }
 
     static Acceptors inMemory(PaxosOptions options) {
+        return inMemory(options, System::nanoTime);
+    }
+
+    /** Creates acceptors whose registers measure their timeouts with the given clock. */
+    static Acceptors inMemory(PaxosOptions options, LongSupplier nanoTime) {
+        PaxosRuntime system = PaxosRuntime.system();
         return new Acceptors(
                 options,
+                new PaxosRuntime(system.timer(), nanoTime, system.callbacks(), system.random()),
                 null,
                 Stream.of("a", "b", "c").map(name -> new MemoryAcceptorNode(name, ForkJoinPool.commonPool())));
     }
@@ -69,6 +79,7 @@ final class Acceptors implements AutoCloseable {
                 .build());
         return new Acceptors(
                 PATIENT,
+                PaxosRuntime.system(),
                 client,
                 uris.stream()
                         .map(uri -> RedisAcceptorNode.create(

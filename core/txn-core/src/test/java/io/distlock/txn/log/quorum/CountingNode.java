@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -18,6 +19,7 @@ final class CountingNode implements AcceptorNode {
     private final AtomicLong accepts = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong pending = new AtomicLong();
+    private final AtomicBoolean withheld = new AtomicBoolean();
     private final Queue<CompletableFuture<Void>> held = new ConcurrentLinkedQueue<>();
     private volatile Predicate<Request> holds = request -> false;
     private volatile Predicate<Request> losesAnswer = request -> false;
@@ -43,10 +45,14 @@ final class CountingNode implements AcceptorNode {
         if (holds.test(request)) {
             CompletableFuture<Void> gate = new CompletableFuture<>();
             held.add(gate);
+            withheld.set(true);
             return gate.thenCompose(opened -> node.send(request));
         }
         if (losesAnswer.test(request)) {
-            return node.send(request).thenCompose(reply -> new CompletableFuture<>());
+            return node.send(request).thenCompose(reply -> {
+                withheld.set(true);
+                return new CompletableFuture<>();
+            });
         }
         pending.incrementAndGet();
         return node.send(request).whenComplete((reply, failure) -> pending.decrementAndGet());
@@ -79,6 +85,15 @@ final class CountingNode implements AcceptorNode {
 
     boolean isQuiet() {
         return pending.get() == 0;
+    }
+
+    /** Whether a request was held or a response was lost since {@link #resetWithheld}. */
+    boolean hasWithheld() {
+        return withheld.get();
+    }
+
+    void resetWithheld() {
+        withheld.set(false);
     }
 
     long prepares() {

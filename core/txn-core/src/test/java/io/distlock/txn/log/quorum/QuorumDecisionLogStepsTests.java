@@ -6,7 +6,6 @@ import static io.distlock.txn.log.quorum.Records.commitOf;
 import static io.distlock.txn.log.quorum.Records.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.consensus.engine.PaxosOptions;
 import io.distlock.consensus.paxos.Request;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.DecisionLogException;
@@ -42,8 +41,11 @@ class QuorumDecisionLogStepsTests {
     private static final QuorumDecisionLogOptions QUIET =
             QuorumDecisionLogOptions.of("coordinator").withLease(Duration.ofHours(1));
 
+    private static final Duration OPERATION_TIMEOUT = Duration.ofMillis(100);
+
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private final AtomicLong clockNanos = new AtomicLong();
+    private final AtomicLong paxosNanos = new AtomicLong();
     private Acceptors acceptors = Acceptors.inMemory(Acceptors.PATIENT);
 
     @AfterEach
@@ -107,14 +109,14 @@ class QuorumDecisionLogStepsTests {
 
     @Test
     void commitWhoseAnswerIsLostIsUnknownAndStands() {
-        replaceAcceptors(Acceptors.BRISK);
+        useManualOperationTimeouts();
         DecisionLog log = open(QUIET);
         Incarnation own = await(log.incarnation());
         await(log.commit(commitOf(transaction(own, 1)))); // so that the next one only has to be accepted
         DecisionRecord commit = commitOf(transaction(own, 2));
         acceptors.nodes().forEach(node -> node.loseAnswers(request -> true));
 
-        assertUnknown(log.commit(commit));
+        assertUnknownAfterTimeout(log.commit(commit));
 
         acceptors.nodes().forEach(node -> node.loseAnswers(request -> false));
         assertThat(await(open(QUIET).abort(abortOf(commit.transaction())))).isEqualTo(new Resolution.Recorded(commit));
@@ -123,13 +125,13 @@ class QuorumDecisionLogStepsTests {
 
     @Test
     void attemptThatArrivesAfterTheSweepHasNoEffect() {
-        replaceAcceptors(Acceptors.BRISK);
+        useManualOperationTimeouts();
         DecisionLog log = open(QUIET);
         Incarnation own = await(log.incarnation());
         await(log.commit(commitOf(transaction(own, 1))));
         TransactionId transaction = transaction(own, 2);
         acceptors.nodes().forEach(node -> node.hold(Request.Accept.class::isInstance));
-        assertUnknown(log.commit(commitOf(transaction)));
+        assertUnknownAfterTimeout(log.commit(commitOf(transaction)));
         acceptors.nodes().forEach(CountingNode::holdNoMore);
 
         DecisionRecord abort = abortOf(transaction);
@@ -317,12 +319,12 @@ class QuorumDecisionLogStepsTests {
 
     @Test
     void attemptsToListThatFailLeaveOneRegisterInAll() {
-        replaceAcceptors(Acceptors.BRISK);
+        useManualOperationTimeouts();
         DecisionLog log = open(QUIET);
         Set<String> made = ConcurrentHashMap.newKeySet();
         loseAnswers(made, "/owners");
-        assertUnknown(log.incarnation());
-        assertUnknown(log.incarnation());
+        assertUnknownAfterTimeout(log.incarnation());
+        assertUnknownAfterTimeout(log.incarnation());
         acceptors.nodes().forEach(node -> node.loseAnswers(request -> false));
 
         Incarnation own = await(log.incarnation());
@@ -335,11 +337,11 @@ class QuorumDecisionLogStepsTests {
     /** It may be made, or made once more, after others have retired it. */
     @Test
     void registerThatWasPerhapsMadeIsNotUsed() {
-        replaceAcceptors(Acceptors.BRISK);
+        useManualOperationTimeouts();
         DecisionLog log = open(QUIET);
         Set<String> perhapsMade = ConcurrentHashMap.newKeySet();
         loseAnswers(perhapsMade, "/o/");
-        assertUnknown(log.incarnation());
+        assertUnknownAfterTimeout(log.incarnation());
         acceptors.nodes().forEach(node -> node.loseAnswers(request -> false));
 
         Incarnation own = await(log.incarnation());
@@ -390,9 +392,22 @@ class QuorumDecisionLogStepsTests {
                 new LogRuntime(timer, clockNanos::get, InstantSource.system(), new Random()));
     }
 
-    private void replaceAcceptors(PaxosOptions options) {
+    /** Operations then time out only in {@link #assertUnknownAfterTimeout}. */
+    private void useManualOperationTimeouts() {
         acceptors.close();
-        acceptors = Acceptors.inMemory(options);
+        acceptors = Acceptors.inMemory(Acceptors.PATIENT.withOperationTimeout(OPERATION_TIMEOUT), paxosNanos::get);
+    }
+
+    /** Lets each operation of the step time out once all acceptors have withheld their responses. */
+    private void assertUnknownAfterTimeout(CompletionStage<?> step) {
+        Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> {
+            if (acceptors.nodes().stream().allMatch(CountingNode::hasWithheld)) {
+                acceptors.nodes().forEach(CountingNode::resetWithheld);
+                paxosNanos.addAndGet(OPERATION_TIMEOUT.toNanos());
+            }
+            return step.toCompletableFuture().isDone();
+        });
+        assertUnknown(step);
     }
 
     private Optional<String> ownerRegister(Incarnation incarnation) {
