@@ -44,11 +44,12 @@ class XaAnswersTests {
     private final MemoryDecisions decisions = new MemoryDecisions(new SplittableRandom(7));
     private final MemoryDecisionLog log = new MemoryDecisionLog(decisions, "test", InstantSource.system());
     private Runnable afterDecision = () -> {};
-    private final XaRig rig = new XaRig(log, List.of(ordersParticipant, billingParticipant), (point, transaction) -> {
-        if (point == ProtocolProbe.Point.AFTER_DECISION) {
-            afterDecision.run();
-        }
-    });
+    private final XaRig rig =
+            XaRig.withoutOtherProcesses(log, List.of(ordersParticipant, billingParticipant), (point, transaction) -> {
+                if (point == ProtocolProbe.Point.AFTER_DECISION) {
+                    afterDecision.run();
+                }
+            });
 
     @AfterEach
     void close() {

@@ -27,6 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** An engine with JTA over it, and recovery that only makes the passes that it is asked for. */
 final class XaRig implements AutoCloseable {
 
+    private static final EngineOptions OPTIONS =
+            EngineOptions.of("rig").withRetry(Duration.ofMillis(10), Duration.ofMillis(50));
+
     final TransactionEngine engine;
     final XaTransactionManager manager;
     final XaSynchronizationRegistry registry;
@@ -54,18 +57,33 @@ final class XaRig implements AutoCloseable {
             Collection<? extends TransactionParticipant> participants,
             ProtocolProbe probe,
             Duration parallelFrom) {
+        this(log, participants, probe, parallelFrom, OPTIONS);
+    }
+
+    private XaRig(
+            DecisionLog log,
+            Collection<? extends TransactionParticipant> participants,
+            ProtocolProbe probe,
+            Duration parallelFrom,
+            EngineOptions options) {
         timer.setRemoveOnCancelPolicy(true);
         calls = new ParticipantCalls(participants, threads, timer, TestTimeout.LIMIT, parallelFrom);
         EngineSetup setup = EngineSetup.of(
                         log,
                         calls,
                         new EngineRuntime(timer, this::nanoTime, InstantSource.system(), new SplittableRandom(3)),
-                        EngineOptions.of("rig").withRetry(Duration.ofMillis(10), Duration.ofMillis(50)))
+                        options)
                 .withProbe(probe);
         engine = new TransactionEngine(setup);
         recovery = new Recovery(setup, RecoveryOptions.defaults(), engine::isOpen);
         manager = new XaTransactionManager(new EngineContext(engine, log, threads), TransactionOptions.of("jta"));
         registry = new XaSynchronizationRegistry(manager);
+    }
+
+    /** Creates a rig that never attributes a missing branch to recovery in another process, however long a commit takes. */
+    static XaRig withoutOtherProcesses(
+            DecisionLog log, Collection<? extends TransactionParticipant> participants, ProtocolProbe probe) {
+        return new XaRig(log, participants, probe, Duration.ofMillis(2), OPTIONS.withUndisturbed(TestTimeout.NEVER));
     }
 
     RecoveryReport recover() {
