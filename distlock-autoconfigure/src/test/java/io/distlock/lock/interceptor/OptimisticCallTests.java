@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockLostException;
@@ -212,7 +213,7 @@ class OptimisticCallTests {
     @Test
     void workWithoutTransactionThatOutlivesItsMarkIsReported() {
         assertThatExceptionOfType(LockLostException.class)
-                .isThrownBy(() -> stock.insertWithShortLease(() -> resource.read(Duration.ofSeconds(5))))
+                .isThrownBy(() -> stock.insertWithShortLease(() -> resource.read(TestTimeout.LIMIT)))
                 .withMessageContaining("PT0.3S");
     }
 
@@ -228,7 +229,7 @@ class OptimisticCallTests {
         assertThatExceptionOfType(OptimisticConflictException.class)
                 .isThrownBy(() -> stock.insertWithShortLease(() -> stock.insertInOwnTransactionWithShortLease(() -> {
                     runs.incrementAndGet();
-                    resource.read(Duration.ofSeconds(5));
+                    resource.read(TestTimeout.LIMIT);
                 })));
 
         assertThat(runs).hasValue(1);
@@ -274,7 +275,7 @@ class OptimisticCallTests {
         };
         assertThatExceptionOfType(TransactionSystemException.class)
                 .isThrownBy(() -> stock.insertInOwnTransactionWithShortLease(() -> {}));
-        resource.read(Duration.ofSeconds(5)); // returns when the short lease has ended
+        resource.read(TestTimeout.LIMIT); // returns when the short lease has ended
 
         assertThatExceptionOfType(TransactionSystemException.class)
                 .isThrownBy(() -> stock.insertInOwnTransaction(runs::incrementAndGet));

@@ -127,10 +127,9 @@ class ZooKeeperLocksIT {
                     }
                     assertThat(output).doesNotContain("Every client that reaches ZooKeeper", "secret");
                 });
-        closed.withPropertyValues("distlock.wait-time=5s")
-                .run(context -> assertThatThrownBy(() -> locks(context).acquire(JOB))
-                        .isInstanceOf(LockStoreException.class)
-                        .hasStackTraceContaining("NOAUTH"));
+        closed.run(context -> assertThatThrownBy(() -> locks(context).acquire(JOB))
+                .isInstanceOf(LockStoreException.class)
+                .hasStackTraceContaining("NOAUTH"));
     }
 
     @Test
@@ -139,6 +138,7 @@ class ZooKeeperLocksIT {
             runner.withBean(CuratorFramework.class, () -> client, definition -> {
                         definition.setDestroyMethodName("");
                     })
+                    .withPropertyValues("distlock.zookeeper.command-timeout=30s")
                     .run(context -> {
                         LockHandle lock =
                                 locks(context).acquire(LockRequest.of("own").withWaitTime(TestTimeout.LIMIT));
@@ -204,7 +204,10 @@ class ZooKeeperLocksIT {
     @Test
     void failFastEndsTheStartWithoutServer() {
         runner.withPropertyValues(
-                        "distlock.zookeeper.connect-string=" + addressWithoutServer(), "distlock.fail-fast=true")
+                        "distlock.zookeeper.connect-string=" + addressWithoutServer(),
+                        "distlock.zookeeper.connection-timeout=500ms",
+                        "distlock.zookeeper.command-timeout=500ms",
+                        "distlock.fail-fast=true")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasStackTraceContaining("Lock store 'zookeeper' does not respond"));
