@@ -14,6 +14,7 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -64,6 +66,10 @@ class TransactionalMessagesTests {
             return this == JTA ? WITHOUT_XA : this;
         }
     }
+
+    /** Awaitility's default would delay the first check of every wait by 100 ms. */
+    private static final ConditionFactory EVENTUALLY =
+            await().atMost(TestTimeout.LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10));
 
     @Parameter(0)
     Mode mode;
@@ -199,8 +205,7 @@ class TransactionalMessagesTests {
                 app.send("b");
             });
 
-            await().atMost(TestTimeout.LIMIT)
-                    .untilAsserted(() -> assertThat(broker.delivered).containsExactly("a", "b"));
+            EVENTUALLY.untilAsserted(() -> assertThat(broker.delivered).containsExactly("a", "b"));
         });
     }
 
@@ -291,10 +296,9 @@ class TransactionalMessagesTests {
             }
             app.distributed(() -> app.send("free"));
 
-            await().atMost(TestTimeout.LIMIT)
-                    .untilAsserted(() -> assertThat(broker.delivered).containsExactly("free"));
+            EVENTUALLY.untilAsserted(() -> assertThat(broker.delivered).containsExactly("free"));
             broker.unblocked.countDown();
-            await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.size() > 80);
+            EVENTUALLY.until(() -> broker.delivered.size() > 80);
         });
     }
 
@@ -398,13 +402,11 @@ class TransactionalMessagesTests {
         }
 
         private void awaitNoOpenRows() {
-            await().atMost(TestTimeout.LIMIT).until(() -> jdbc().queryForList(
-                            "SELECT 1 FROM distlock_txn_branch WHERE state IN ('TRIED', 'SENDING')")
-                    .isEmpty());
-            await().atMost(TestTimeout.LIMIT)
-                    .until(() -> !context.getBean(Outbox.class).isOrdered()
-                            || jdbc().queryForList("SELECT 1 FROM distlock_txn_message")
-                                    .isEmpty());
+            EVENTUALLY.until(
+                    () -> jdbc().queryForList("SELECT 1 FROM distlock_txn_branch WHERE state IN ('TRIED', 'SENDING')")
+                            .isEmpty());
+            EVENTUALLY.until(() -> !context.getBean(Outbox.class).isOrdered()
+                    || jdbc().queryForList("SELECT 1 FROM distlock_txn_message").isEmpty());
         }
     }
 
