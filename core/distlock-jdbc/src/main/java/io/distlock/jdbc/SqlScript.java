@@ -5,10 +5,14 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The statements that create tables where these are missing. Immutable.
@@ -18,6 +22,9 @@ import java.util.List;
 public record SqlScript(List<String> statements) {
 
     private static final int ATTEMPTS_MAX = 5;
+
+    private static final Pattern CREATE_INDEX =
+            Pattern.compile("CREATE INDEX IF NOT EXISTS (\\w+) ON (.+) \\([^()]+\\)");
 
     /** Reads a script in which no text has a semicolon, and comments have lines of their own. */
     public static SqlScript of(String text) {
@@ -44,16 +51,38 @@ public record SqlScript(List<String> statements) {
         }
     }
 
-    /** Executes them on a connection, each in a transaction of its own. Blocks. May be repeated, and run in several processes at once. */
+    /** Executes each statement in its own transaction. Blocks. Idempotent, and safe to run in several processes at once. */
     public void run(Connection connection) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(true);
         try {
             for (String statement : statements) {
-                execute(connection, statement);
+                if (!createsExistingIndex(connection, statement)) {
+                    execute(connection, statement);
+                }
             }
         } finally {
             connection.setAutoCommit(autoCommit);
+        }
+    }
+
+    /**
+     * PostgreSQL locks the table against writes before it evaluates {@code IF NOT EXISTS} for an index. The statement would wait for the
+     * prepared branches that the starting instance has to recover, and block other writers meanwhile.
+     */
+    private static boolean createsExistingIndex(Connection connection, String sql) throws SQLException {
+        Matcher index = CREATE_INDEX.matcher(sql);
+        if (!index.matches() || !(SqlDialect.of(connection) instanceof PostgresDialect)) {
+            return false;
+        }
+        try (PreparedStatement query = connection.prepareStatement(
+                "SELECT 1 FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid"
+                        + " WHERE c.relname = ? AND i.indrelid = pg_catalog.to_regclass(?)")) {
+            query.setString(1, index.group(1));
+            query.setString(2, index.group(2));
+            try (ResultSet found = query.executeQuery()) {
+                return found.next();
+            }
         }
     }
 

@@ -219,8 +219,10 @@ class RollingServiceUpdate {
                 // With the outbox as a second store, a successor acknowledges COMMIT only if it recognizes the
                 // fingerprint.
                 properties.add("distlock.txn.messages.enabled=true");
-                // On PostgreSQL, the script of the branch table would wait for the predecessor's prepared branches.
-                properties.add("distlock.txn.tcc.initialize-schema=" + (instances == 0 ? "always" : "never"));
+                if (nextVersion.isReleased() && instances > 0) {
+                    // On PostgreSQL, the release's script would wait for the predecessor's prepared branches.
+                    properties.add("distlock.txn.tcc.initialize-schema=never");
+                }
             }
             for (Service peer : peers()) {
                 properties.add("distlock.txn.http.targets.%s.url=%s".formatted(peer.name, peer.address.url()));
