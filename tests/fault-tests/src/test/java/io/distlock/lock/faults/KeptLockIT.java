@@ -41,7 +41,8 @@ class KeptLockIT {
                 last = use(other.acquire(KEPT), last);
                 waits.add(System.nanoTime() - start);
 
-                // A single attempt waits only briefly for the handoff. KeptLockTests asserts its success in virtual time.
+                // A single attempt waits only briefly for the handoff. KeptLockTests asserts its success in virtual
+                // time.
                 Optional<LockHandle> attempt = one.tryAcquire(KEPT.withWaitTime(Duration.ZERO));
                 if (attempt.isPresent()) {
                     last = use(attempt.get(), last);
