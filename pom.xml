@@ -100,11 +100,12 @@
     <it.forks>2</it.forks>
     <!-- modules set it.forks; profiles with heavier servers override that here -->
     <it.fork-count>${it.forks}</it.fork-count>
-    <!-- tests with many processes that start, die and start again: a quarter of the time of all, so they have the profile "crash" -->
+    <!-- The standard build runs the unit tests that are not tagged "slow", and the integration tests that are tagged "smoke". The profile
+      "full" runs all. Other profiles select tests through these tag expressions, and through surefire.includes and failsafe.includes -->
+    <test.groups/>
+    <test.excluded>slow</test.excluded>
+    <it.groups>smoke</it.groups>
     <it.excluded>crash</it.excluded>
-    <!-- profiles select tests through these, and through surefire.includes and failsafe.includes -->
-    <it.groups/>
-    <test.excluded/>
     <test.skip>${maven.test.skip}</test.skip>
     <maven.test.skip>false</maven.test.skip>
     <!-- system properties of the test JVMs; the command line overrides them -->
@@ -455,6 +456,7 @@
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm} ${test.settings}</argLine>
             <skip>${test.skip}</skip>
+            <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
               <!-- rules name packages only; reading the classes of libraries would take longer than the rules -->
@@ -873,11 +875,43 @@
       </build>
     </profile>
     <profile>
-      <!-- unit tests except the slowest, and a few seeds of each simulation: ./mvnw test -Pquick -->
+      <!-- -Dtest finds slow tests too -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dit.test finds tests outside the standard build too; those tagged "crash" also need the profile "crash" or "full" -->
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.groups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- every test that needs only a JDK -->
+      <id>full</id>
+      <properties>
+        <test.excluded/>
+        <it.groups/>
+        <it.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- the unit tests of the standard build, with a few seeds of each simulation: ./mvnw test -Pquick -->
       <id>quick</id>
       <properties>
         <skipITs>true</skipITs>
-        <test.excluded>slow</test.excluded>
         <test.settings>-Dsimulation.seeds=20</test.settings>
       </properties>
     </profile>
@@ -894,6 +928,8 @@
       <!-- more seeds, all models, every crash point of two-phase commit, and lock faults on every store -->
       <id>long</id>
       <properties>
+        <test.excluded/>
+        <it.groups/>
         <it.excluded/>
         <simulation.jvm>${long-lived.jvm}</simulation.jvm>
         <surefire.includes>**/*SimulationTests.java,**/ModelTests.java</surefire.includes>
@@ -905,6 +941,8 @@
       <!-- hours of simulations (select one with -Dtest); "verify" adds three minutes of XA load and twenty rounds of killed services -->
       <id>soak</id>
       <properties>
+        <test.excluded/>
+        <it.groups/>
         <it.excluded/>
         <!-- stack traces cost a tenth of the time; replay a failed seed to get them -->
         <simulation.jvm>${long-lived.jvm} -XX:-StackTraceInThrowable</simulation.jvm>
@@ -919,6 +957,7 @@
       <id>testcontainers</id>
       <properties>
         <test.skip>true</test.skip>
+        <it.groups/>
         <it.fork-count>2</it.fork-count>
         <test.settings>-Ddistlock.dev-servers.containers=true</test.settings>
       </properties>
@@ -953,6 +992,7 @@
       <id>browser</id>
       <properties>
         <test.skip>true</test.skip>
+        <it.groups/>
         <skipITs>true</skipITs>
       </properties>
     </profile>

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -60,6 +61,7 @@ abstract class MessagesContract<B extends TestBroker> {
     }
 
     @Test
+    @Tag("smoke")
     void messagesOfBothServicesArriveInOrderWithKeyHeadersAndTrace() {
         broker.declare("committed");
         List<String> many = IntStream.range(0, 70).mapToObj(i -> "order-" + i).toList();
@@ -80,6 +82,7 @@ abstract class MessagesContract<B extends TestBroker> {
     }
 
     @Test
+    @Tag("smoke")
     void nothingArrivesAfterARollback() {
         broker.declare("rolled-back");
 

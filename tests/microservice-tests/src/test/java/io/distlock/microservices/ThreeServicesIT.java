@@ -6,9 +6,11 @@ import io.distlock.microservices.Shop.Order;
 import io.distlock.microservices.ShopInstance.Release;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One order at a time across the order, stock and account services, each with its own database. */
+@Tag("smoke")
 class ThreeServicesIT {
 
     private static Cluster cluster;

@@ -7,13 +7,11 @@ import io.distlock.simulation.Seeds;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation can fail: it catches each deliberate bug by what users see, with all assertions of the protocol switched off. */
-@Tag("slow")
 class DeliberateBugsTests {
 
     private static final int BUDGET = 20_000;

@@ -37,9 +37,11 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registers on three real servers that are killed, stopped, emptied and promoted. */
+@Tag("smoke")
 class RedisRegisterIT {
 
     private static final RegisterKey KEY = RegisterKey.of("k");

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** In a real server. */
 @Tag("database")
+@Tag("smoke")
 class JdbcLockStoreIT extends JdbcLockStoreContract {
 
     @BeforeAll

@@ -31,9 +31,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract on one real server, and what only this store promises. */
+@Tag("smoke")
 class RedisLockStoreIT extends LockStoreFixture
         implements FairContract,
                 HintsContract,

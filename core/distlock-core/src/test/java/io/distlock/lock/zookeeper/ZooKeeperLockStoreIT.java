@@ -31,10 +31,12 @@ import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract on one real server, where each store has a session of its own, and what only this store promises. */
+@Tag("smoke")
 class ZooKeeperLockStoreIT extends LockStoreFixture
         implements FairContract, HintsContract, ListingContract, ReadWriteContract, RecallContract {
 

@@ -1,6 +1,7 @@
 package io.distlock.txn.engine;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Branches in other services against a bad network, a mesh that repeats calls, and instances that stop and die. */
 @ExtendWith(SilentLog.class)
+@Tag("slow")
 class RemoteSimulationTests {
 
     @Test

@@ -19,6 +19,7 @@ import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ import org.springframework.data.redis.core.StringRedisTemplate;
 
 /** Locks on real servers, which the application knows by {@code spring.data.redis.*} only. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("smoke")
 class RedisLocksIT {
 
     private static final LockRequest JOB = LockRequest.of("job", "a");

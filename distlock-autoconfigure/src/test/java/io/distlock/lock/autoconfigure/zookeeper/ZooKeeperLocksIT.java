@@ -27,6 +27,7 @@ import org.apache.zookeeper.KeeperException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -44,6 +45,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Locks on a real server, which the application knows by {@code distlock.zookeeper.*} or by its own client. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("smoke")
 class ZooKeeperLocksIT {
 
     private static final LockRequest JOB = LockRequest.of("job", "a");
