@@ -17,9 +17,16 @@ jobs:
       contents: read
     uses: ./.github/workflows/build.yml
 
+  nightly:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/steps.yml
+    with:
+      script: .ci/nightly
+
   # This job has the secrets, so it uses no cache and no third-party action.
   publish:
-    needs: build
+    needs: [build, nightly]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: release

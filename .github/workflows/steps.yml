@@ -55,7 +55,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.step }}
+          name: reports-${{ inputs.script == '.ci/run' && 'gate' || 'nightly' }}-${{ matrix.step }}
           path: |
             **/target/*-reports
             **/target/it/**/build.log
