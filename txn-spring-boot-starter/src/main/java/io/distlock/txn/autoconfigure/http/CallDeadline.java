@@ -8,6 +8,9 @@ import java.time.Duration;
  */
 public final class CallDeadline {
 
+    /** The JDK's HTTP client truncates the remaining time to milliseconds, so its timer can fire that much early. */
+    private static final long TIMER_TOLERANCE_NANOS = Duration.ofMillis(2).toNanos();
+
     private final long deadlineNanos;
 
     private CallDeadline(long deadlineNanos) {
@@ -19,7 +22,8 @@ public final class CallDeadline {
         return new CallDeadline(System.nanoTime() + timeout.toNanos());
     }
 
+    /** Whether a timer for this deadline may have fired. */
     public boolean hasPassed() {
-        return System.nanoTime() - deadlineNanos >= 0;
+        return deadlineNanos - System.nanoTime() <= TIMER_TOLERANCE_NANOS;
     }
 }

@@ -27,28 +27,31 @@ public record BranchConnector(ClientHttpConnector delegate, CallTransports<Clien
             }
             BranchCall call = context.get(BranchCall.class);
             Duration timeout = call.timeout();
-            return connectors
-                    .of(call.target())
+            ClientHttpConnector connector = connectors.of(call.target());
+            ResponseTimer timer = ResponseTimer.start(timeout);
+            return connector
                     .connect(method, uri, callback)
                     .elapsed()
-                    .map(response -> new BoundedResponse(response.getT2(), timeout.minusMillis(response.getT1())));
+                    .map(response ->
+                            new BoundedResponse(response.getT2(), timer, timeout.minusMillis(response.getT1())));
         });
     }
 
     /** The timeout of the {@link BranchExchangeFilter} ends with the headers. */
     static final class BoundedResponse extends ClientHttpResponseDecorator {
 
+        private final ResponseTimer timer;
         private final Duration left;
 
-        BoundedResponse(ClientHttpResponse response, Duration left) {
+        BoundedResponse(ClientHttpResponse response, ResponseTimer timer, Duration left) {
             super(response);
+            this.timer = timer;
             this.left = left.isNegative() ? Duration.ZERO : left;
         }
 
         @Override
         public Flux<DataBuffer> getBody() {
-            Flux<DataBuffer> body = super.getBody();
-            return Flux.defer(() -> ResponseTimer.start(left).limitBody(body));
+            return timer.limitBody(super.getBody(), left);
         }
     }
 }

@@ -9,7 +9,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** Limits one subscription to a response, which must follow at once, to a {@link CallDeadline}. Thread-safe. */
+/** Limits the response of one reactive call, which starts with this timer, to its {@link CallDeadline}. Thread-safe. */
 final class ResponseTimer {
 
     private final Duration timeout;
@@ -36,10 +36,10 @@ final class ResponseTimer {
                 .timeout(timeout, scheduler);
     }
 
-    /** Fails with an {@link HttpTimeoutException} unless the body is complete in time. */
-    <T> Flux<T> limitBody(Flux<T> body) {
+    /** Fails with an {@link HttpTimeoutException} unless the body is complete within the given time after its subscription. */
+    <T> Flux<T> limitBody(Flux<T> body, Duration left) {
         return body.onErrorMap(failure -> deadline.hasPassed(), failure -> instead(failure, bodyTimedOut()))
-                .takeUntilOther(Mono.delay(timeout, scheduler).then(Mono.error(ResponseTimer::bodyTimedOut)));
+                .takeUntilOther(Mono.delay(left, scheduler).then(Mono.error(ResponseTimer::bodyTimedOut)));
     }
 
     private static Exception bodyTimedOut() {

@@ -6,6 +6,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.autoconfigure.http.reactive.BranchConnector.BoundedResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpStatus;
 import org.springframework.mock.http.client.reactive.MockClientHttpResponse;
@@ -18,7 +19,20 @@ class BoundedResponseTests {
         MockClientHttpResponse stalled = new MockClientHttpResponse(HttpStatus.OK);
         stalled.setBody(Flux.never());
 
-        assertThatThrownBy(() -> new BoundedResponse(stalled, Duration.ofMillis(20))
+        assertThatThrownBy(() -> new BoundedResponse(
+                                stalled, ResponseTimer.start(TestTimeout.NEVER), Duration.ofMillis(20))
+                        .getBody()
+                        .blockLast(TestTimeout.LIMIT))
+                .hasCauseInstanceOf(HttpTimeoutException.class);
+    }
+
+    /** Some libraries limit the whole exchange, so their timer can fire before the body is subscribed. */
+    @Test
+    void failureAfterTheDeadlineOfTheCallIsItsTimeout() {
+        MockClientHttpResponse aborted = new MockClientHttpResponse(HttpStatus.OK);
+        aborted.setBody(Flux.error(new TimeoutException("Total timeout elapsed")));
+
+        assertThatThrownBy(() -> new BoundedResponse(aborted, ResponseTimer.start(Duration.ZERO), TestTimeout.NEVER)
                         .getBody()
                         .blockLast(TestTimeout.LIMIT))
                 .hasCauseInstanceOf(HttpTimeoutException.class);

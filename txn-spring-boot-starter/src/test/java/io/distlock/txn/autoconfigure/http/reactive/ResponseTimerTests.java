@@ -50,7 +50,8 @@ class ResponseTimerTests {
     void bodyTimesOutWithTheExceptionOfTheCall() {
         ResponseTimer timer = new ResponseTimer(READ_TIMEOUT, paused);
 
-        assertThatThrownBy(() -> timer.limitBody(silent.flux()).blockLast(TestTimeout.LIMIT))
+        assertThatThrownBy(
+                        () -> timer.limitBody(silent.flux(), TestTimeout.NEVER).blockLast(TestTimeout.LIMIT))
                 .cause()
                 .isInstanceOf(HttpTimeoutException.class)
                 .hasSuppressedException(ofConnector);
@@ -63,7 +64,8 @@ class ResponseTimerTests {
         assertThatThrownBy(() -> timer.limitHeaders(silent).block(TestTimeout.LIMIT))
                 .cause()
                 .isSameAs(ofConnector);
-        assertThatThrownBy(() -> timer.limitBody(silent.flux()).blockLast(TestTimeout.LIMIT))
+        assertThatThrownBy(
+                        () -> timer.limitBody(silent.flux(), TestTimeout.NEVER).blockLast(TestTimeout.LIMIT))
                 .cause()
                 .isSameAs(ofConnector);
     }
