@@ -8,11 +8,13 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.filter.BehaviorFilter;
+import japicmp.filter.FieldFilter;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiField;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -20,6 +22,8 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import javassist.CtBehavior;
 import javassist.CtClass;
+import javassist.CtMember;
+import javassist.Modifier;
 import javassist.bytecode.AnnotationDefaultAttribute;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +47,8 @@ class ReleasedClasses {
         Set<String> api = PublicApi.types().stream().map(Class::getName).collect(Collectors.toSet());
         options.getFilters().getExcludes().add((BehaviorFilter)
                 member -> isTest(member) || (!protectsInternalTypes() && needsOtherTypes(member, api)));
+        options.getFilters().getExcludes().add((BehaviorFilter) ReleasedClasses::isHidden);
+        options.getFilters().getExcludes().add((FieldFilter) ReleasedClasses::isHidden);
 
         List<JApiClass> compared = new JarArchiveComparator(options)
                 .compare(archives("released", released), archives("today", Repository.ROOT)).stream()
@@ -73,6 +79,11 @@ class ReleasedClasses {
                                         != null);
     }
 
+    /** japicmp reports a change to a package-private member as incompatible. A member that becomes hidden still counts as removed. */
+    private static boolean isHidden(CtMember member) {
+        return !Modifier.isPublic(member.getModifiers()) && !Modifier.isProtected(member.getModifiers());
+    }
+
     /** The test methods of the TCK are not API. */
     private static boolean isTest(CtBehavior member) {
         return member.hasAnnotation(Test.class);
@@ -94,7 +105,7 @@ class ReleasedClasses {
     private static String differences(List<JApiClass> types) {
         Options options = Options.newDefault();
         options.setOutputOnlyModifications(true);
-        return new StdoutOutputGenerator(options, types).generate();
+        return new StdoutOutputGenerator(options, new ArrayList<>(types)).generate();
     }
 
     private List<JApiCmpArchive> archives(String version, Path build) {
