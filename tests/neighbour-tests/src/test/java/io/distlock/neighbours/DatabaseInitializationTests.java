@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.InitializingBean;
@@ -21,6 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Database initializers run before the starters create or use their tables. Flyway rejects a schema that already has tables, and the
  * Liquibase changelog records the ones that it finds.
  */
+@Tag("slow")
 class DatabaseInitializationTests {
 
     private final ApplicationContextRunner runner = JdbcApplication.runner()

@@ -19,6 +19,7 @@ import org.apache.ibatis.annotations.Mapper;
 import org.jooq.DSLContext;
 import org.jooq.impl.DSL;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.spring.starter.RedissonAutoConfigurationV4;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -47,6 +48,7 @@ import reactor.core.publisher.Mono;
             "spring.r2dbc.url=r2dbc:h2:mem:///book?options=DB_CLOSE_DELAY=-1",
             "spring.r2dbc.username=sa"
         })
+@Tag("slow")
 class DatabaseLibrariesTests {
 
     @Autowired

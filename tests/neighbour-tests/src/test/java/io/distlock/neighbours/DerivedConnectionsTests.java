@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
 /** The database and the credentials that locks derive from the application's DataSource. */
+@Tag("slow")
 class DerivedConnectionsTests {
 
     private static final ThreadLocal<DataSource> TENANT = new InheritableThreadLocal<>();

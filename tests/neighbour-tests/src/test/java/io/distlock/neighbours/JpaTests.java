@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.spring.starter.RedissonAutoConfigurationV4;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -27,6 +28,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Entities, locks and decisions in one database, all as Spring Boot sets it up: with ten connections for the application. */
 @SpringBootTest(properties = {"distlock.store=jdbc", "distlock.wait-time=1m"})
+@Tag("slow")
 class JpaTests {
 
     private static final int CALLERS = 100;

@@ -6,10 +6,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** No connection is opened here. */
+@Tag("slow")
 class ReservedMySqlPoolTests {
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.spring.starter.RedissonAutoConfigurationV4;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -35,6 +36,7 @@ import org.springframework.transaction.annotation.Transactional;
             "distlock.jdbc.data-source=common",
             "distlock.txn.log.jdbc.data-source=common"
         })
+@Tag("slow")
 class RoutingDataSourceTests {
 
     private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();

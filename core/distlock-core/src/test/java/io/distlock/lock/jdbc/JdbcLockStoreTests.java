@@ -7,9 +7,11 @@ import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.LoginRejectedException;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In H2. */
+@Tag("slow")
 class JdbcLockStoreTests extends JdbcLockStoreContract {
 
     @BeforeAll

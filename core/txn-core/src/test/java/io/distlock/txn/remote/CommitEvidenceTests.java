@@ -15,8 +15,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CommitEvidenceTests {
 
     private static final TransactionId TRANSACTION = new TransactionId("00000000000000c0", "00000000000000c1", 1);

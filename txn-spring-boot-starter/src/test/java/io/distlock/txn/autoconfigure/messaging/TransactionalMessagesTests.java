@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -48,6 +49,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Which transaction a message follows, in every mode. A recording broker replaces Kafka, and gives all messages one key. */
 @ParameterizedClass
 @CsvSource({"WITHOUT_XA, false", "JTA, false", "JOINED, false", "WITHOUT_XA, true", "JOINED, true"})
+@Tag("slow")
 class TransactionalMessagesTests {
 
     enum Mode {
