@@ -46,7 +46,12 @@ public interface DatabaseServer extends AutoCloseable {
 
     /** Whether it is a PostgreSQL that starts, perhaps behind a pooler. */
     static boolean isPostgres() {
-        return isDefault() || System.getProperty(KIND).equals(PGBOUNCER);
+        return isDefault() || isPooled();
+    }
+
+    /** Whether clients share the server's sessions, so that a session setting outlives the connection that made it. */
+    static boolean isPooled() {
+        return PGBOUNCER.equals(System.getProperty(KIND));
     }
 
     /** The platforms whose stored formats this build tests: that of its server, and H2 in the default build. */

@@ -13,6 +13,7 @@ import io.distlock.txn.spi.BranchStatus;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -179,8 +180,8 @@ class OutcomeMarkersIT {
 
     private static void createTable(String tenant) throws SQLException {
         try (Connection connection = server.dataSource().getConnection()) {
-            select(connection, tenant);
-            script().run(connection);
+            SqlScript.of(scriptText().replaceAll("\\bdistlock_txn_branch\\b", tenant + ".$0"))
+                    .run(connection);
         }
     }
 
@@ -193,7 +194,11 @@ class OutcomeMarkersIT {
     }
 
     private static void select(Connection connection, String tenant) throws SQLException {
-        if (DatabaseServer.isPostgres()) {
+        if (DatabaseServer.isPooled()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("SET LOCAL search_path = " + tenant);
+            }
+        } else if (DatabaseServer.isPostgres()) {
             connection.setSchema(tenant);
         } else {
             connection.setCatalog(tenant);
@@ -201,8 +206,11 @@ class OutcomeMarkersIT {
     }
 
     private static SqlScript script() {
-        return SqlScript.of(
-                SqlScript.read(OutcomeMarkers.class, "/io/distlock/txn/branch-%s.sql".formatted(server.platform())));
+        return SqlScript.of(scriptText());
+    }
+
+    private static String scriptText() {
+        return SqlScript.read(OutcomeMarkers.class, "/io/distlock/txn/branch-%s.sql".formatted(server.platform()));
     }
 
     private static void execute(String sql) throws SQLException {
