@@ -71,6 +71,11 @@ public final class BranchCall implements OutgoingBranch {
         return bounded.toMillis() < 1 ? Duration.ofMillis(1) : bounded;
     }
 
+    /** Whether the transaction's deadline has passed. */
+    public boolean isTransactionExpired() {
+        return transaction.remaining().compareTo(Duration.ZERO) <= 0;
+    }
+
     @Override
     public void responded(boolean successful, List<String> votes) {
         responded(successful, successful ? "successfully" : "an error", votes, List.of());

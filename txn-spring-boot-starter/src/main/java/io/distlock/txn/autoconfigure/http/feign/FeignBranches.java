@@ -78,8 +78,8 @@ final class FeignBranches {
             throws IOException {
         sending.add(call.context());
         try {
-            Response response =
-                    delegate.execute(withContext(request, Optional.of(call)), bounded(options, call.timeout()));
+            Response response = CompleteResponses.read(
+                    delegate.execute(withContext(request, Optional.of(call)), bounded(options, call.timeout())), call);
             call.responded(
                     response.status(),
                     List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())),

@@ -10,11 +10,15 @@ import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.core.io.buffer.DataBufferUtils;
+import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -97,6 +101,7 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         Mono<ClientResponse> exchange = next.exchange(withContext);
         return ResponseTimer.start(call.timeout())
                 .limitHeaders(exchange)
+                .flatMap(response -> complete(response, call))
                 .doOnNext(response -> call.responded(
                         response.statusCode().value(),
                         response.headers().header(RemoteHeaders.ANSWER),
@@ -104,5 +109,26 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                 .doOnError(call::failed)
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
                 .contextWrite(context -> context.put(BranchCall.class, call));
+    }
+
+    /**
+     * Buffers the body, because the vote must not count if the caller sees the body fail and may retry. The failure still comes from the
+     * returned body, so that the client reports it as it does outside a transaction.
+     */
+    private static Mono<ClientResponse> complete(ClientResponse response, BranchCall call) {
+        return response.bodyToFlux(DataBuffer.class)
+                .map(BranchExchangeFilter::takeBytes)
+                .collectList()
+                .map(chunks -> Flux.fromIterable(chunks).<DataBuffer>map(DefaultDataBufferFactory.sharedInstance::wrap))
+                .doOnError(call::failed)
+                .onErrorResume(failure -> Mono.just(Flux.error(failure)))
+                .map(body -> response.mutate().body(consumed -> body).build());
+    }
+
+    private static byte[] takeBytes(DataBuffer buffer) {
+        byte[] bytes = new byte[buffer.readableByteCount()];
+        buffer.read(bytes);
+        DataBufferUtils.release(buffer);
+        return bytes;
     }
 }

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * Records requests, and never votes. It echoes {@code /echo}, redirects {@code /moved}, does not find {@code /missing}, never responds to
- * {@code /silent}, and never ends {@code /endless}.
+ * {@code /silent}, never ends {@code /endless}, and disconnects in the body of {@code /cut}.
  */
 final class StubServer implements AutoCloseable {
 
@@ -88,6 +88,12 @@ final class StubServer implements AutoCloseable {
                 exchange.sendResponseHeaders(200, 2);
                 exchange.getResponseBody().write('a');
                 exchange.getResponseBody().flush();
+            }
+            case "/cut" -> {
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write('a');
+                exchange.getResponseBody().flush();
+                throw new IOException("The server closes the connection when a handler fails");
             }
             default -> {
                 exchange.getResponseHeaders().add("Location", "/elsewhere");
