@@ -49,6 +49,11 @@ public interface DatabaseServer extends AutoCloseable {
         return isDefault() || isPooled();
     }
 
+    /** Whether it is a MariaDB that starts. */
+    static boolean isMariaDb() {
+        return "mariadb".equals(System.getProperty(KIND));
+    }
+
     /** Whether clients share the server's sessions, so that a session setting outlives the connection that made it. */
     static boolean isPooled() {
         return PGBOUNCER.equals(System.getProperty(KIND));

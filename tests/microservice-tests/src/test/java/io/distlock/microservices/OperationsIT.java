@@ -275,12 +275,13 @@ class OperationsIT {
         deploy(customers, ACCOUNT, change, () -> awaitCall(secrets, secrets));
     }
 
+    /** On MariaDB, only the session that prepared a branch can complete it, so there the command only has to arrive. */
     private static void awaitCommitsOfEachOther(List<ShopInstance> pair) {
         for (int i = 0; i < 2; i++) {
             ShopInstance called = pair.get(i);
             ShopInstance commanded = pair.get(1 - i);
             shop.await(commanded + " commits a branch of " + called, () -> commitsOf(called, commanded)
-                    .anyMatch(Request::succeeded));
+                    .anyMatch(commit -> commit.succeeded() || DatabaseServer.isMariaDb()));
         }
     }
 

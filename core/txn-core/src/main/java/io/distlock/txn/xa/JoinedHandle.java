@@ -407,7 +407,7 @@ final class JoinedHandle implements InvocationHandler {
         }
     }
 
-    /** MariaDB's driver and H2 treat the read-only mode as a hint. */
+    /** H2 treats the read-only mode as a hint. So does MariaDB's driver, depending on its version and {@code readOnlyPropagatesToServer}. */
     private boolean enforcesReadOnly() throws SQLException {
         return hasMySqlDriver()
                 || current().connection().getMetaData().getDatabaseProductName().equals("PostgreSQL");

@@ -245,6 +245,7 @@ class DifferentialIT {
                     Stream.of(
                             JdbcCases.savepoints(),
                             JdbcCases.settings(),
+                            JdbcCases.readOnlyWrite(),
                             JdbcCases.isolation(),
                             JdbcCases.withoutTransaction()),
                     (work, code) -> Work.routed(Stacks.SECOND, code));
@@ -286,6 +287,7 @@ class DifferentialIT {
                     JdbcCases.propagations(),
                     JdbcCases.savepoints(),
                     JdbcCases.settings(),
+                    JdbcCases.readOnlyWrite(),
                     JdbcCases.isolation(),
                     JdbcCases.listeners(),
                     JdbcCases.clients(),

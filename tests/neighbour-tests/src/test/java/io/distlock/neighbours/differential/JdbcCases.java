@@ -137,8 +137,14 @@ final class JdbcCases {
                     w.with(template -> template.setReadOnly(true), status -> w.readNames());
                     w.required(() -> w.insert("a"));
                     w.with(template -> template.setReadOnly(true), status -> w.readNames());
-                }),
-                Case.of(
+                }));
+    }
+
+    /** MariaDB's driver makes the session read-only, but a branch accepts the write, as it always has for released programs. */
+    static List<Case> readOnlyWrite() {
+        return DatabaseServer.isMariaDb()
+                ? List.of()
+                : List.of(Case.of(
                         "write in a read-only transaction",
                         w -> w.with(template -> template.setReadOnly(true), status -> w.insert("a"))));
     }

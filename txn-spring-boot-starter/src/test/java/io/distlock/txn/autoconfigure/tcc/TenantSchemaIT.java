@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.PostgresServer;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.txn.TransactionCoordinator;
@@ -60,7 +61,8 @@ class TenantSchemaIT {
     /** North has its own branch table. South and east have none. */
     @BeforeAll
     static void start() throws SQLException {
-        server = DatabaseServer.start();
+        // A pooler in transaction mode would pass the schema of one tenant on to other connections.
+        server = DatabaseServer.isPooled() ? PostgresServer.start() : DatabaseServer.start();
         SqlScript table = SqlScript.of(
                 SqlScript.read(BranchTable.class, "/io/distlock/txn/branch-%s.sql".formatted(server.platform())));
         try (Connection connection = server.dataSource().getConnection()) {

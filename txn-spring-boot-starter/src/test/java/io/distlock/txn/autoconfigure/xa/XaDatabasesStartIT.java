@@ -72,10 +72,11 @@ class XaDatabasesStartIT {
             String url = server.jdbcUrl("orders");
             boolean isPostgres = url.startsWith("jdbc:postgresql:");
             String property = isPostgres
-                    ? "options=-c lock_timeout=7s"
+                    ? "ApplicationName=from-the-pool"
                     : "sessionVariables=time_zone='+07:00',lock_wait_timeout=7";
-            String query = isPostgres ? "SHOW lock_timeout" : "SELECT CONCAT(@@lock_wait_timeout, 's', @@time_zone)";
-            String expected = isPostgres ? "7s" : "7s+07:00";
+            String query =
+                    isPostgres ? "SHOW application_name" : "SELECT CONCAT(@@lock_wait_timeout, 's', @@time_zone)";
+            String expected = isPostgres ? "from-the-pool" : "7s+07:00";
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(
                             DistributedTransactionAutoConfiguration.class,
