@@ -36,6 +36,8 @@ final class PgBouncerNode implements PostgresServer, DatabaseNode {
                 unix_socket_dir =
                 auth_type = any
                 pool_mode = transaction
+                max_client_conn = 1000
+                default_pool_size = 100
                 server_login_retry = 1
                 ignore_startup_parameters = extra_float_digits
                 """
@@ -91,10 +93,14 @@ final class PgBouncerNode implements PostgresServer, DatabaseNode {
         return jdbcUrl("postgres");
     }
 
-    /** Without prepared statements, which this PgBouncer would not find again. */
+    /**
+     * Disables prepared statements, which this PgBouncer would not find again. The driver sends the application name at login, because the
+     * pooler misses a {@code SET} that does not change the session's value.
+     */
     @Override
     public String jdbcUrl(String database) {
-        return "jdbc:postgresql://%s:%d/%s?prepareThreshold=0".formatted(host(), port, database);
+        return "jdbc:postgresql://%s:%d/%s?prepareThreshold=0&assumeMinServerVersion=9.0"
+                .formatted(host(), port, database);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.log.jdbc.DecisionLogSchema;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,10 @@ final class ShopDatabases {
             try (Connection from = DatabaseUrl.dataSource(url(database)).getConnection();
                     Connection to = DatabaseUrl.dataSource(copy.url(database)).getConnection()) {
                 from.setAutoCommit(false);
-                from.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+                try (Statement statement = from.createStatement()) {
+                    // The driver's method would change the session, which a pooler shares.
+                    statement.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+                }
                 TABLES.stream()
                         .filter(table -> table.database().equals(database))
                         .forEach(table -> copyRows(table.name(), from, to));
