@@ -3,6 +3,8 @@ package io.distlock.jdbc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -21,7 +23,10 @@ import java.util.regex.Pattern;
  */
 public record SqlScript(List<String> statements) {
 
+    private static final Logger logger = System.getLogger(SqlScript.class.getName());
+
     private static final int ATTEMPTS_MAX = 5;
+    private static final String LOCK_NOT_AVAILABLE = "55P03";
 
     private static final Pattern CREATE_INDEX =
             Pattern.compile("CREATE INDEX IF NOT EXISTS (\\w+) ON (.+) \\([^()]+\\)");
@@ -57,8 +62,11 @@ public record SqlScript(List<String> statements) {
         connection.setAutoCommit(true);
         try {
             for (String statement : statements) {
-                if (!createsExistingIndex(connection, statement)) {
+                Matcher index = CREATE_INDEX.matcher(statement);
+                if (!index.matches() || !(SqlDialect.of(connection) instanceof PostgresDialect)) {
                     execute(connection, statement);
+                } else if (!indexExists(connection, index.group(1), index.group(2))) {
+                    createIndexUnlessBusy(connection, statement);
                 }
             }
         } finally {
@@ -70,19 +78,32 @@ public record SqlScript(List<String> statements) {
      * PostgreSQL locks the table against writes before it evaluates {@code IF NOT EXISTS} for an index. The statement would wait for the
      * prepared branches that the starting instance has to recover, and block other writers meanwhile.
      */
-    private static boolean createsExistingIndex(Connection connection, String sql) throws SQLException {
-        Matcher index = CREATE_INDEX.matcher(sql);
-        if (!index.matches() || !(SqlDialect.of(connection) instanceof PostgresDialect)) {
-            return false;
-        }
+    private static boolean indexExists(Connection connection, String index, String table) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(
                 "SELECT 1 FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid"
                         + " WHERE c.relname = ? AND i.indrelid = pg_catalog.to_regclass(?)")) {
-            query.setString(1, index.group(1));
-            query.setString(2, index.group(2));
+            query.setString(1, index);
+            query.setString(2, table);
             try (ResultSet found = query.executeQuery()) {
                 return found.next();
             }
+        }
+    }
+
+    /** These indexes only make queries faster, so a missing one must not stop the instance that would free the table. */
+    private static void createIndexUnlessBusy(Connection connection, String sql) throws SQLException {
+        try {
+            // One block, so that the setting ends with the statement, also behind a pooler.
+            execute(connection, "DO $index$ BEGIN SET LOCAL lock_timeout = '2s'; " + sql + "; END $index$");
+        } catch (SQLException e) {
+            if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+                throw e;
+            }
+            logger.log(
+                    Level.WARNING,
+                    "An index is missing, and open or prepared transactions use its table. Queries are slower until the next start"
+                            + " creates it, or until you run: "
+                            + sql.replaceFirst("CREATE INDEX", "CREATE INDEX CONCURRENTLY"));
         }
     }
 
@@ -93,7 +114,7 @@ public record SqlScript(List<String> statements) {
                 statement.execute(sql);
                 return;
             } catch (SQLException e) {
-                if (attempt == ATTEMPTS_MAX) {
+                if (attempt == ATTEMPTS_MAX || LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                     throw e;
                 }
             }

@@ -40,6 +40,26 @@ class SchemaScriptsIT {
     }
 
     @Test
+    void missingIndexOfABusyTableIsCreatedByALaterStart() throws SQLException {
+        SqlScript script = SqlScript.of(text("branch"));
+        try (Connection connection = postgres.dataSource().getConnection();
+                Statement statement = connection.createStatement()) {
+            script.run(connection);
+            statement.execute("DROP INDEX distlock_txn_branch_state");
+            statement.execute("BEGIN; DELETE FROM distlock_txn_branch; PREPARE TRANSACTION 'busy'");
+            statement.execute("SET statement_timeout = '30s'");
+
+            script.run(connection);
+            List<String> whileBusy = indexes(statement, "distlock_txn_branch");
+            statement.execute("ROLLBACK PREPARED 'busy'");
+            script.run(connection);
+
+            assertThat(whileBusy).doesNotContain("distlock_txn_branch_state");
+            assertThat(indexes(statement, "distlock_txn_branch")).contains("distlock_txn_branch_state");
+        }
+    }
+
+    @Test
     void indexOfAnotherSchemaDoesNotStandInForAMissingOne() throws SQLException {
         String table = "\"Tenant (1)\".distlock_txn_branch";
         try (Connection connection = postgres.dataSource().getConnection();
