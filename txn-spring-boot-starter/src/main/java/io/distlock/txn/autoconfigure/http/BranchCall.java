@@ -62,6 +62,11 @@ public final class BranchCall implements OutgoingBranch {
         return target;
     }
 
+    /** The transaction that the call is a branch of. */
+    public Transaction transaction() {
+        return transaction;
+    }
+
     /** How long the response may take: until the transaction's deadline, or the target's read timeout if that is set and shorter. */
     @Override
     public Duration timeout() {

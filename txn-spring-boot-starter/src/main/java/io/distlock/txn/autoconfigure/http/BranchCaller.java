@@ -125,6 +125,15 @@ public final class BranchCaller {
                         policy.missedInterceptor(transaction, route.target().name())));
     }
 
+    /** Reports a request without a transaction that was made in reaction to a call of the given one, if it should have been a branch. */
+    public void reportChained(OutgoingRequest request, Transaction transaction) {
+        if (!request.isSafe()) {
+            route(request, Optional.empty())
+                    .ifPresent(route ->
+                            policy.chainedRequest(transaction, route.target().name()));
+        }
+    }
+
     Optional<BranchCall> open(String service, String method, boolean safe) {
         Optional<HttpTarget> target = targets.find(service);
         if (target.isEmpty()) {

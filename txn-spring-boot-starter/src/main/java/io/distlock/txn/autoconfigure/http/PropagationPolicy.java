@@ -24,6 +24,7 @@ public final class PropagationPolicy {
 
     private final boolean coversAllClients;
     private final StrictMode strict;
+    private final StrictMode warnings = new StrictMode(false);
     private final Map<String, Set<String>> reportedAddresses = new ConcurrentHashMap<>();
 
     PropagationPolicy(HttpBranchProperties properties, StrictMode strict) {
@@ -65,6 +66,16 @@ public final class PropagationPolicy {
                                     + " distlock.txn.http.targets.<name>.url to this address. Call a third party from a @Try method. %s")
                             .formatted(method, request.method(), request.origin(), LEAVE));
         }
+    }
+
+    /** Only warns, also in strict mode, because the request may be meant to stay outside. */
+    void chainedRequest(Transaction transaction, String service) {
+        warnings.report(
+                logger,
+                ("Transaction '%s' calls service '%s' with a WebClient request that was built inside an operator, such as flatMap"
+                                + " or onErrorResume, so a rollback does not undo that call.")
+                        .formatted(transaction.options().name(), service),
+                "Build the request before the operator, or block() between the calls.");
     }
 
     void missedInterceptor(Transaction transaction, String service) {

@@ -79,7 +79,9 @@ final class FeignBranches {
         sending.add(call.context());
         try {
             Response response = CompleteResponses.read(
-                    delegate.execute(withContext(request, Optional.of(call)), bounded(options, call.timeout())), call);
+                    request,
+                    delegate.execute(withContext(request, Optional.of(call)), bounded(options, call.timeout())),
+                    call);
             call.responded(
                     response.status(),
                     List.copyOf(response.headers().getOrDefault(RemoteHeaders.ANSWER, List.of())),

@@ -4,6 +4,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.http.CallBodies;
 import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
@@ -77,10 +78,13 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
     private Optional<BranchCall> open(ClientRequest request, ContextView context) {
         try (TransactionCoordinator.Scope step =
                 RunningStep.resume(request.attribute(STEP).isPresent())) {
-            return caller.get()
-                    .open(
-                            new OutgoingRequest(request.method().name(), request.url(), optInClient),
-                            transaction(request, context));
+            OutgoingRequest outgoing = new OutgoingRequest(request.method().name(), request.url(), optInClient);
+            Optional<Transaction> transaction = transaction(request, context);
+            Optional<BranchCall> call = caller.get().open(outgoing, transaction);
+            if (call.isEmpty() && transaction.isEmpty()) {
+                ResponseDelivery.transaction().ifPresent(left -> caller.get().reportChained(outgoing, left));
+            }
+            return call;
         }
     }
 
@@ -101,28 +105,32 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         Mono<ClientResponse> exchange = next.exchange(withContext);
         return ResponseTimer.start(call.timeout())
                 .limitHeaders(exchange)
-                .flatMap(response -> complete(response, call))
+                .flatMap(BranchExchangeFilter::complete)
                 .doOnNext(response -> call.responded(
                         response.statusCode().value(),
                         response.headers().header(RemoteHeaders.ANSWER),
                         response.headers().header(RemoteHeaders.WRITES)))
                 .doOnError(call::failed)
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
+                .transform(result -> ResponseDelivery.marking(result, call.transaction()))
                 .contextWrite(context -> context.put(BranchCall.class, call));
     }
 
-    /**
-     * Buffers the body, because the vote must not count if the caller sees the body fail and may retry. The failure still comes from the
-     * returned body, so that the client reports it as it does outside a transaction.
-     */
-    private static Mono<ClientResponse> complete(ClientResponse response, BranchCall call) {
+    /** Buffers the body; {@link CallBodies} has the reason. */
+    private static Mono<ClientResponse> complete(ClientResponse response) {
         return response.bodyToFlux(DataBuffer.class)
                 .map(BranchExchangeFilter::takeBytes)
                 .collectList()
-                .map(chunks -> Flux.fromIterable(chunks).<DataBuffer>map(DefaultDataBufferFactory.sharedInstance::wrap))
-                .doOnError(call::failed)
-                .onErrorResume(failure -> Mono.just(Flux.error(failure)))
-                .map(body -> response.mutate().body(consumed -> body).build());
+                .map(chunks -> withBody(
+                        response, Flux.fromIterable(chunks).map(DefaultDataBufferFactory.sharedInstance::wrap)))
+                // The same exception as retrieve() signals for a failed body.
+                .onErrorResume(failure -> withBody(response, Flux.empty())
+                        .createException()
+                        .flatMap(exception -> Mono.error(exception.initCause(failure))));
+    }
+
+    private static ClientResponse withBody(ClientResponse response, Flux<DataBuffer> body) {
+        return response.mutate().body(consumed -> body).build();
     }
 
     private static byte[] takeBytes(DataBuffer buffer) {

@@ -14,6 +14,8 @@ import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.feign.FeignCapabilities;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +24,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.mock.http.client.MockClientHttpResponse;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
 
 /** A call whose body fails counts as unanswered whatever its headers say, so a retry cannot commit both attempts. */
 class IncompleteResponseTests {
@@ -36,6 +48,67 @@ class IncompleteResponseTests {
     @EnumSource
     void callIsUnansweredIfItsBodyFails(Client client) {
         calling(stock).run(context -> assertUnanswered(context, client.post(context, stock.url() + "/cut")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {SimpleClientHttpRequestFactory.class, JdkClientHttpRequestFactory.class})
+    void callThroughTheApplicationsOwnFactoryIsUnansweredIfItsBodyIsCut(Class<ClientHttpRequestFactory> factory) {
+        calling(stock).run(context -> {
+            RestClient client = context.getBean(RestClient.Builder.class)
+                    .requestFactory(BeanUtils.instantiateClass(factory))
+                    .build();
+
+            assertUnanswered(
+                    context,
+                    () -> client.post().uri(stock.url() + "/cut").retrieve().toBodilessEntity());
+        });
+    }
+
+    @Test
+    void interceptorMayShortenTheBodyAndKeepTheHeaders() {
+        calling(stock).run(context -> {
+            RestClient client = context.getBean(RestClient.Builder.class)
+                    .requestInterceptor((request, body, execution) -> {
+                        MockClientHttpResponse unwrapped = new MockClientHttpResponse(new byte[] {'b'}, 200);
+                        try (ClientHttpResponse received = execution.execute(request, body)) {
+                            unwrapped
+                                    .getHeaders()
+                                    .setContentLength(received.getHeaders().getContentLength());
+                        }
+                        return unwrapped;
+                    })
+                    .build();
+            List<String> bodies = new ArrayList<>();
+
+            var unused = inTransaction(
+                    context,
+                    () -> bodies.add(client.post()
+                            .uri(stock.url() + "/echo")
+                            .body("book")
+                            .retrieve()
+                            .body(String.class)));
+
+            assertThat(bodies).containsExactly("b");
+        });
+    }
+
+    @Test
+    void webClientCallFailsAlthoughTheApplicationIgnoresTheBody() {
+        calling(stock).run(context -> {
+            WebClient client = context.getBean(WebClient.Builder.class).build();
+
+            assertUnanswered(context, () -> client.post()
+                    .uri(stock.url() + "/cut")
+                    .exchangeToMono(response -> Mono.just(response.statusCode()))
+                    .block());
+        });
+    }
+
+    @Test
+    void feignCallFailsIfItsBodyIsCutAlthoughTheMethodIgnoresIt() {
+        calling(stock).run(context -> assertUnanswered(context, feign(context, Feign.builder())::cut));
+
+        assertThat(stock.requests("/cut")).hasSize(1);
     }
 
     @Test
@@ -79,6 +152,9 @@ class IncompleteResponseTests {
 
         @RequestLine("POST /endless")
         String endless();
+
+        @RequestLine("POST /cut")
+        void cut();
     }
 
     /** A body without an end. */
