@@ -26,7 +26,9 @@ public record SqlScript(List<String> statements) {
     private static final Logger logger = System.getLogger(SqlScript.class.getName());
 
     private static final int ATTEMPTS_MAX = 5;
-    private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+    /** Those of {@code lock_timeout} and {@code statement_timeout}. */
+    private static final List<String> POSTGRES_TIMEOUTS = List.of("55P03", "57014");
 
     private static final Pattern CREATE_INDEX =
             Pattern.compile("CREATE INDEX IF NOT EXISTS (\\w+) ON (.+) \\([^()]+\\)");
@@ -93,31 +95,58 @@ public record SqlScript(List<String> statements) {
     /** These indexes only make queries faster, so a missing one must not stop the instance that would free the table. */
     private static void createIndexUnlessBusy(Connection connection, String sql) throws SQLException {
         try {
-            // One block, so that the setting ends with the statement, also behind a pooler.
-            execute(connection, "DO $index$ BEGIN SET LOCAL lock_timeout = '2s'; " + sql + "; END $index$");
+            retrying(() -> {
+                connection.setAutoCommit(false);
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("SET LOCAL lock_timeout = '2s'");
+                    statement.execute(sql);
+                    connection.commit();
+                } finally {
+                    connection.rollback(); // sends nothing after the commit
+                    connection.setAutoCommit(true);
+                }
+            });
         } catch (SQLException e) {
-            if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+            if (!isTimeout(e)) {
                 throw e;
             }
             logger.log(
                     Level.WARNING,
-                    "An index is missing, and open or prepared transactions use its table. Queries are slower until the next start"
-                            + " creates it, or until you run: "
-                            + sql.replaceFirst("CREATE INDEX", "CREATE INDEX CONCURRENTLY"));
+                    "An index is missing, and its creation has timed out, usually behind open or prepared transactions. Queries are"
+                            + " slower until the next start creates it, or until you run: "
+                            + sql);
         }
     }
 
-    /** Two processes that create one table at once can both find it missing; the one that fails finds it at its next attempt. */
     private static void execute(Connection connection, String sql) throws SQLException {
-        for (int attempt = 1; ; attempt++) {
+        retrying(() -> {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(sql);
+            }
+        });
+    }
+
+    private static boolean isTimeout(SQLException failure) {
+        return POSTGRES_TIMEOUTS.contains(String.valueOf(failure.getSQLState()));
+    }
+
+    /** Two processes that create one table at once can both find it missing; the one that fails finds it at its next attempt. */
+    private static void retrying(Creation creation) throws SQLException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                creation.run();
                 return;
             } catch (SQLException e) {
-                if (attempt == ATTEMPTS_MAX || LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+                if (attempt == ATTEMPTS_MAX || isTimeout(e)) {
                     throw e;
                 }
             }
         }
+    }
+
+    @FunctionalInterface
+    private interface Creation {
+
+        void run() throws SQLException;
     }
 }

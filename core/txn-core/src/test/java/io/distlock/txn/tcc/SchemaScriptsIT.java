@@ -2,6 +2,7 @@ package io.distlock.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alibaba.druid.pool.DruidDataSource;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.jdbc.SqlScript;
 import java.sql.Connection;
@@ -36,6 +37,24 @@ class SchemaScriptsIT {
 
             assertThat(indexes(statement, table)).hasSizeGreaterThan(1).isEqualTo(created);
             statement.execute("ROLLBACK PREPARED '" + name + "'");
+        }
+    }
+
+    @Test
+    void indexIsCreatedBehindDruidsWallFilter() throws SQLException {
+        try (DruidDataSource pool = new DruidDataSource();
+                Connection direct = postgres.dataSource().getConnection();
+                Statement statement = direct.createStatement()) {
+            statement.execute("DROP TABLE IF EXISTS distlock_txn_branch");
+            pool.setUrl(postgres.jdbcUrl());
+            pool.setUsername(postgres.username());
+            pool.setFilters("wall");
+
+            try (Connection filtered = pool.getConnection()) {
+                SqlScript.of(text("branch")).run(filtered);
+            }
+
+            assertThat(indexes(statement, "distlock_txn_branch")).contains("distlock_txn_branch_state");
         }
     }
 
