@@ -13,10 +13,16 @@ import java.net.SocketTimeoutException;
 public final class CallBodies {
 
     private static final int CHUNK_BYTES = 8192;
+    private static final int OK = 200;
     private static final int NO_CONTENT = 204;
-    private static final int NOT_MODIFIED = 304;
+    private static final int REDIRECTION = 300;
 
     private CallBodies() {}
+
+    /** Whether the body of a response tells the caller if the call has succeeded. An error status does that by itself. */
+    public static boolean matters(String method, int status) {
+        return status >= OK && status < REDIRECTION && status != NO_CONTENT && !method.equals("HEAD");
+    }
 
     /** Reads until the transaction's deadline, because a read timeout does not end a body that keeps arriving slowly. */
     public static byte[] read(InputStream body, BranchCall call) throws IOException {
@@ -36,9 +42,8 @@ public final class CallBodies {
      *
      * @param declaredBytes negative if the length is unknown, or is that of a compressed body
      */
-    public static void requireComplete(String method, int status, long declaredBytes, byte[] body) throws EOFException {
-        boolean hasBody = !method.equals("HEAD") && status != NO_CONTENT && status != NOT_MODIFIED;
-        if (hasBody && body.length < declaredBytes) {
+    public static void requireComplete(long declaredBytes, byte[] body) throws EOFException {
+        if (body.length < declaredBytes) {
             throw new EOFException(
                     "The response body ended after %d of %d bytes".formatted(body.length, declaredBytes));
         }

@@ -111,7 +111,8 @@ public final class BranchInterceptor implements ClientHttpRequestInterceptor, Or
         try (Sending sending = clients.get().sending(call)) {
             request.getHeaders().set(RemoteHeaders.CONTEXT, call.context());
             call.writes().ifPresent(writes -> request.getHeaders().set(RemoteHeaders.WRITES, writes));
-            ClientHttpResponse response = BufferedCallResponse.of(request, execution.execute(request, body), call);
+            ClientHttpResponse response =
+                    BufferedCallResponse.complete(request, execution.execute(request, body), call);
             List<String> answers = Headers.values(response.getHeaders(), RemoteHeaders.ANSWER);
             call.responded(
                     response.getStatusCode().value(),

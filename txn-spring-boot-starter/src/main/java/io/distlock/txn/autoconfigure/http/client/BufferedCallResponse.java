@@ -15,28 +15,46 @@ import org.springframework.http.client.ClientHttpResponse;
 record BufferedCallResponse(HttpStatusCode status, String reason, HttpHeaders headers, InputStream body)
         implements ClientHttpResponse {
 
-    /** Reads and closes the response of a call, whichever request factory has sent it; {@link CallBodies} has the reason. */
-    static BufferedCallResponse of(HttpRequest request, ClientHttpResponse response, BranchCall call)
+    /** Reads the body of a call's response, whichever request factory has sent it; {@link CallBodies} has the reason. */
+    static ClientHttpResponse complete(HttpRequest request, ClientHttpResponse response, BranchCall call)
             throws IOException {
-        try (response) {
+        try {
             HttpStatusCode status = response.getStatusCode();
-            HttpHeaders headers = response.getHeaders();
-            // HttpURLConnection throws instead of returning the empty body of an error.
-            byte[] body = status.isError() && headers.getContentLength() == 0 && isAsReceived(response)
-                    ? new byte[0]
-                    : CallBodies.read(response.getBody(), call);
-            if (isAsReceived(response) && !Headers.contains(headers, HttpHeaders.CONTENT_ENCODING)) {
-                CallBodies.requireComplete(
-                        request.getMethod().name(), status.value(), headers.getContentLength(), body);
+            if (!CallBodies.matters(request.getMethod().name(), status.value())) {
+                return response;
             }
-            return new BufferedCallResponse(status, response.getStatusText(), headers, new ByteArrayInputStream(body));
+            InputStream stream = response.getBody();
+            byte[] body = CallBodies.read(stream, call);
+            CallBodies.requireComplete(declaredBytes(response), body);
+            if (isRepeatable(response, stream)) {
+                return response;
+            }
+            try (response) {
+                return new BufferedCallResponse(
+                        status, response.getStatusText(), response.getHeaders(), new ByteArrayInputStream(body));
+            }
+        } catch (IOException | RuntimeException e) {
+            response.close();
+            throw e;
         }
     }
 
-    /** An interceptor of the application can return another body under the same headers. */
-    private static boolean isAsReceived(ClientHttpResponse response) {
-        return response instanceof BufferedCallResponse
-                || response.getClass().getPackageName().equals(ClientHttpResponse.class.getPackageName());
+    /** A wrapper of the application can return another body under the same headers. */
+    private static long declaredBytes(ClientHttpResponse response) {
+        boolean isAsReceived = response instanceof BufferedCallResponse
+                || response.getClass().getName().equals("org.springframework.http.client.SimpleClientHttpResponse");
+        return isAsReceived && !Headers.contains(response.getHeaders(), HttpHeaders.CONTENT_ENCODING)
+                ? response.getHeaders().getContentLength()
+                : -1;
+    }
+
+    /** A buffering client returns its body to each reader, such as an error handler and then the converter. */
+    private static boolean isRepeatable(ClientHttpResponse response, InputStream consumed) {
+        try {
+            return response.getBody() instanceof ByteArrayInputStream again && !again.equals(consumed);
+        } catch (IOException | IllegalStateException notRepeatable) {
+            return false;
+        }
     }
 
     @Override

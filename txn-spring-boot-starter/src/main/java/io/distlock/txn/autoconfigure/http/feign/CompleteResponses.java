@@ -24,7 +24,9 @@ final class CompleteResponses {
         }
         try (response) {
             byte[] body = CallBodies.read(response.body().asInputStream(), call);
-            CallBodies.requireComplete(request.httpMethod().name(), response.status(), declaredBytes(response), body);
+            if (CallBodies.matters(request.httpMethod().name(), response.status())) {
+                CallBodies.requireComplete(declaredBytes(response), body);
+            }
             return response.toBuilder().body(body).build();
         } catch (IOException e) {
             throw new DecodeException(response.status(), "Reading the response failed: " + e, request, e);

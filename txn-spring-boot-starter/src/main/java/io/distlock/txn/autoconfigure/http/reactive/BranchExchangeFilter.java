@@ -4,22 +4,17 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.http.CallBodies;
 import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.core.io.buffer.DataBufferUtils;
-import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -105,7 +100,7 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         Mono<ClientResponse> exchange = next.exchange(withContext);
         return ResponseTimer.start(call.timeout())
                 .limitHeaders(exchange)
-                .flatMap(BranchExchangeFilter::complete)
+                .flatMap(response -> CompleteResponses.read(request, response, call))
                 .doOnNext(response -> call.responded(
                         response.statusCode().value(),
                         response.headers().header(RemoteHeaders.ANSWER),
@@ -114,29 +109,5 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
                 .transform(result -> ResponseDelivery.marking(result, call.transaction()))
                 .contextWrite(context -> context.put(BranchCall.class, call));
-    }
-
-    /** Buffers the body; {@link CallBodies} has the reason. */
-    private static Mono<ClientResponse> complete(ClientResponse response) {
-        return response.bodyToFlux(DataBuffer.class)
-                .map(BranchExchangeFilter::takeBytes)
-                .collectList()
-                .map(chunks -> withBody(
-                        response, Flux.fromIterable(chunks).map(DefaultDataBufferFactory.sharedInstance::wrap)))
-                // The same exception as retrieve() signals for a failed body.
-                .onErrorResume(failure -> withBody(response, Flux.empty())
-                        .createException()
-                        .flatMap(exception -> Mono.error(exception.initCause(failure))));
-    }
-
-    private static ClientResponse withBody(ClientResponse response, Flux<DataBuffer> body) {
-        return response.mutate().body(consumed -> body).build();
-    }
-
-    private static byte[] takeBytes(DataBuffer buffer) {
-        byte[] bytes = new byte[buffer.readableByteCount()];
-        buffer.read(bytes);
-        DataBufferUtils.release(buffer);
-        return bytes;
     }
 }

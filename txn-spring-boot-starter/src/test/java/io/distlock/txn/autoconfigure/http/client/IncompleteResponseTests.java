@@ -31,6 +31,7 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.mock.http.client.MockClientHttpResponse;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -101,6 +102,23 @@ class IncompleteResponseTests {
                     .uri(stock.url() + "/cut")
                     .exchangeToMono(response -> Mono.just(response.statusCode()))
                     .block());
+        });
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void bodyFromTheApplicationsOwnConnectorEndsAtTheDeadline() {
+        calling(stock).run(context -> {
+            WebClient client = context.getBean(WebClient.Builder.class)
+                    .clientConnector(new JdkClientHttpConnector())
+                    .build();
+
+            assertThat(inTransaction(context, ORDER.withTimeout(Duration.ofSeconds(1)), () -> client.post()
+                            .uri(stock.url() + "/endless")
+                            .retrieve()
+                            .toBodilessEntity()
+                            .block()))
+                    .isNotNull();
         });
     }
 
