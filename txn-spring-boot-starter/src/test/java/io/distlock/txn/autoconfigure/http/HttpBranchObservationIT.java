@@ -72,7 +72,8 @@ class HttpBranchObservationIT {
                 .isThrownBy(() -> services.transact(() -> clients.work("stock", "open")))
                 .withMessageContaining("distlock-txn-http-stock");
 
-        assertThat(services.address("stock").messages).isEmpty();
+        // The rollback of an earlier test's call can still arrive.
+        assertThat(services.address("stock").messages).noneMatch(message -> message.contains("/work/"));
     }
 
     @Test

@@ -57,9 +57,11 @@ final class Deployment implements AutoCloseable {
                         service,
                         new Instance(service, firstPort + i, url, settings),
                         List.of(entrances.get(i), database)));
-            }
-            for (Node node : nodes) {
-                node.instance().awaitStart();
+                if ((i + 1) % INSTANCES == 0) { // all at once can exceed the time limit of each on a busy machine
+                    for (Instance instance : instancesOf(List.of(service))) {
+                        instance.awaitStart();
+                    }
+                }
             }
         } catch (IOException | InterruptedException e) {
             close();
