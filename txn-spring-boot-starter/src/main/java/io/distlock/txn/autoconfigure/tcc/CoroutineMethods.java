@@ -20,13 +20,15 @@ final class CoroutineMethods {
     private CoroutineMethods() {}
 
     static void check(Class<?> participant, StrictMode strict) {
-        ReflectionUtils.doWithMethods(participant, method -> {
+        // Kotlin copies the annotations of an open suspend function to a synthetic method.
+        for (Method method :
+                ReflectionUtils.getUniqueDeclaredMethods(participant, ReflectionUtils.USER_DECLARED_METHODS)) {
             for (Class<? extends Annotation> phase : PHASES) {
                 if (AnnotatedElementUtils.hasAnnotation(method, phase)) {
                     check(participant, method, "@" + phase.getSimpleName(), strict);
                 }
             }
-        });
+        }
     }
 
     private static void check(Class<?> participant, Method method, String annotation, StrictMode strict) {
