@@ -6,9 +6,8 @@ import io.distlock.concurrent.Waits;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
-import java.lang.reflect.Field;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -22,28 +21,28 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.core.RoutingKafkaTemplate;
 import org.springframework.messaging.Message;
-import org.springframework.util.ReflectionUtils;
 
 /** Kafka, with the converter, interceptors, serializers and settings of the application's templates. Thread-safe. */
 final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
-    /** The template has a setter for it, but no getter. */
-    private static final Field INTERCEPTOR = interceptorField();
-
     private final Templates<?> templates;
     private final ConfigurableListableBeanFactory beans;
-    private final Map<ProducerFactory<?, ?>, KafkaSerializers> serializers = new ConcurrentHashMap<>();
+    private final Map<Settings, KafkaSerializers> serializers = new ConcurrentHashMap<>();
     private final Map<ProducerFactory<?, ?>, KafkaSender> senders = new ConcurrentHashMap<>();
+    private final KafkaWarnings warnings;
 
-    KafkaBroker(ConfigurableListableBeanFactory beans) {
+    /** The properties of a factory can change. Earlier serializers stay open, because another thread may be using them. */
+    private record Settings(ProducerFactory<?, ?> factory, Map<String, Object> config) {}
+
+    KafkaBroker(ConfigurableListableBeanFactory beans, boolean isOrdered) {
         this.templates = new Templates<>(KafkaTemplate.class, beans);
         this.beans = beans;
+        this.warnings = new KafkaWarnings(isOrdered);
     }
 
     @Override
@@ -63,11 +62,15 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
         ProducerRecord<Object, Object> plain = record(template, message, id, context);
         ProducerRecord<Object, Object> record =
                 interceptorOf(template).map(own -> own.onSend(plain)).orElse(plain);
+        ProducerFactory<?, ?> factory = factoryOf(template, record.topic());
+        Map<String, Object> config = new HashMap<>(factory.getConfigurationProperties());
         ProducerRecord<byte[], byte[]> serialized = serializers
                 .computeIfAbsent(
-                        factoryOf(template, record.topic()),
-                        factory -> new KafkaSerializers(factory, beans.getBeanClassLoader()))
+                        new Settings(factory, config),
+                        settings -> new KafkaSerializers(factory, beans.getBeanClassLoader()))
                 .serialize(record);
+        warnings.checkCustomizations(name, template, factory);
+        warnings.checkOrder(name, config, serialized);
         return new StoredMessage(id, name(), name, serialized.topic(), KafkaFields.of(serialized));
     }
 
@@ -147,16 +150,7 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
     @SuppressWarnings("unchecked")
     private static Optional<ProducerInterceptor<Object, Object>> interceptorOf(KafkaTemplate<?, ?> template) {
-        Object target = AopProxyUtils.getSingletonTarget(template);
-        return Optional.ofNullable((ProducerInterceptor<Object, Object>)
-                ReflectionUtils.getField(INTERCEPTOR, target == null ? template : target));
-    }
-
-    private static Field interceptorField() {
-        Field field = Objects.requireNonNull(
-                ReflectionUtils.findField(KafkaTemplate.class, "producerInterceptor"),
-                "This version of KafkaTemplate has no field producerInterceptor");
-        ReflectionUtils.makeAccessible(field);
-        return field;
+        return Customizations.read(template, "producerInterceptor")
+                .map(own -> (ProducerInterceptor<Object, Object>) own);
     }
 }

@@ -28,6 +28,7 @@ import org.springframework.amqp.rabbit.connection.ConnectionFactory;
 import org.springframework.amqp.rabbit.connection.RoutingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.rabbit.support.DefaultMessagePropertiesConverter;
+import org.springframework.amqp.rabbit.support.MessagePropertiesConverter;
 import org.springframework.amqp.support.SimpleAmqpHeaderMapper;
 import org.springframework.amqp.support.converter.MessageConverter;
 import org.springframework.amqp.support.converter.MessagingMessageConverter;
@@ -48,9 +49,20 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     /** The properties must fit in one frame; this is RabbitMQ's default {@code frame_max} without the framing. */
     private static final int PROPERTIES_BYTES_MAX = 131_072 - 8;
 
+    private static final Set<String> TEMPLATE_METHODS = Set.of(
+            "send",
+            "convertAndSend",
+            "convertMessageIfNecessary",
+            "doSend",
+            "nullSafeExchange",
+            "nullSafeRoutingKey",
+            "observeTheSend",
+            "sendToRabbit");
+
     private final Templates<RabbitTemplate> templates;
     private final Map<ConnectionFactory, RabbitSender> senders = new ConcurrentHashMap<>();
     private final Set<String> warnedExchanges = ConcurrentHashMap.newKeySet();
+    private final Set<String> inspectedTemplates = ConcurrentHashMap.newKeySet();
 
     RabbitBroker(ConfigurableListableBeanFactory beans) {
         this.templates = new Templates<>(RabbitTemplate.class, beans);
@@ -78,9 +90,12 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                                     + " Name a template for one broker with withTemplate()")
                             .formatted(name));
         }
+        if (inspectedTemplates.add(name)) {
+            warnOfSkipped(name, template);
+        }
         Message converted = convert(template, message, id, context);
         StoredMessage.requireStorable(message.exchange() + "/" + message.routingKey(), converted.getBody().length);
-        AMQP.BasicProperties properties = new DefaultMessagePropertiesConverter()
+        AMQP.BasicProperties properties = propertiesConverterOf(template)
                 .fromMessageProperties(converted.getMessageProperties(), template.getEncoding());
         Base64.Encoder base64 = Base64.getEncoder();
         Map<String, String> fields = new HashMap<>();
@@ -132,6 +147,21 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     @Override
     public void close() {
         senders.values().forEach(RabbitSender::close);
+    }
+
+    /** The broker rejects a user ID other than that of the connection, and the instance that delivers can have another one. */
+    private static void warnOfSkipped(String name, RabbitTemplate template) {
+        Set<String> skipped = Customizations.overrides(template, TEMPLATE_METHODS);
+        if (Customizations.read(template, "userIdExpression").isPresent()) {
+            skipped.add("its userIdExpression");
+        }
+        Customizations.warnOfSkipped(name, skipped, "a before-publish post processor");
+    }
+
+    private static MessagePropertiesConverter propertiesConverterOf(RabbitTemplate template) {
+        return Customizations.read(template, "messagePropertiesConverter")
+                .map(MessagePropertiesConverter.class::cast)
+                .orElseGet(DefaultMessagePropertiesConverter::new);
     }
 
     private static Message convert(

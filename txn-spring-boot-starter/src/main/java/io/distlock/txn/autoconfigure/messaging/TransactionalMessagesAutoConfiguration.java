@@ -96,9 +96,12 @@ public final class TransactionalMessagesAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
-        KafkaBroker transactionalMessagesKafka(ConfigurableListableBeanFactory beans, Environment environment) {
+        KafkaBroker transactionalMessagesKafka(
+                ConfigurableListableBeanFactory beans,
+                TransactionalMessagesProperties properties,
+                Environment environment) {
             CloudStreamBinder.warnOfJsonSerializer(environment, beans.getBeanClassLoader());
-            return new KafkaBroker(beans);
+            return new KafkaBroker(beans, properties.ordered());
         }
     }
 

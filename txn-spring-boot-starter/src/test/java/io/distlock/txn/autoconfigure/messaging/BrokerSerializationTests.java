@@ -35,7 +35,7 @@ class BrokerSerializationTests {
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     private final MessageSerializer serializer = new MessageSerializer(
-            new MessageBrokers(List.of(new KafkaBroker(beans), new RabbitBroker(beans))),
+            new MessageBrokers(List.of(new KafkaBroker(beans, false), new RabbitBroker(beans))),
             () -> ObservationRegistry.NOOP);
 
     @Test

@@ -273,7 +273,7 @@ class ReleasedFormatIT {
         private final KafkaBroker real;
 
         RecordingKafka(ConfigurableListableBeanFactory beans) {
-            this.real = new KafkaBroker(beans);
+            this.real = new KafkaBroker(beans, false);
         }
 
         @Override

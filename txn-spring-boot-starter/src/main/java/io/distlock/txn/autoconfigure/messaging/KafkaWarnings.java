@@ -1,0 +1,97 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.core.RoutingKafkaTemplate;
+
+/** Warns once per template of what its messages skip, and of settings that defeat their order. Thread-safe. */
+final class KafkaWarnings {
+
+    private static final Log logger = LogFactory.getLog(KafkaWarnings.class);
+    private static final Set<String> TEMPLATE_METHODS = Set.of("send", "doSend", "getTheProducer");
+    private static final Set<String> FACTORY_METHODS = Set.of(
+            "createProducer",
+            "createNonTransactionalProducer",
+            "createKafkaProducer",
+            "createRawProducer",
+            "getProducerConfigs");
+
+    private final boolean isOrdered;
+    private final Set<Route> inspected = ConcurrentHashMap.newKeySet();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    /** A routing template has several factories. */
+    private record Route(String template, ProducerFactory<?, ?> factory) {}
+
+    KafkaWarnings(boolean isOrdered) {
+        this.isOrdered = isOrdered;
+    }
+
+    void checkCustomizations(String name, KafkaTemplate<?, ?> template, ProducerFactory<?, ?> factory) {
+        if (!inspected.add(new Route(name, factory))) {
+            return;
+        }
+        Set<String> methods = new HashSet<>(TEMPLATE_METHODS);
+        if (!(template instanceof RoutingKafkaTemplate)) {
+            methods.add("getProducerFactory");
+        }
+        Set<String> skipped = Customizations.overrides(template, methods);
+        skipped.addAll(Customizations.overrides(factory, FACTORY_METHODS));
+        if (!factory.getPostProcessors().isEmpty()) {
+            skipped.add("the post processors of its producer factory");
+        }
+        Customizations.warnOfSkipped(
+                name, skipped, "a ProducerInterceptor or the configuration properties of the factory");
+    }
+
+    /** Only warns, because overriding these settings would move records to other partitions, or need another permission. */
+    void checkOrder(String name, Map<String, Object> config, ProducerRecord<byte[], byte[]> record) {
+        if (!isOrdered || record.key() == null) {
+            return;
+        }
+        if (record.partition() == null) {
+            settingThatIgnoresKeys(config)
+                    .ifPresent(setting -> warnOfOrder(name, setting, "spreads a key over several partitions"));
+        }
+        if (has(config, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "false")
+                && !has(config, ProducerConfig.RETRIES_CONFIG, "0")) {
+            warnOfOrder(name, "enable.idempotence=false", "lets a request that has timed out arrive after later ones");
+        }
+    }
+
+    /** Other partitioners than Kafka's have been rejected. Of those, only the DefaultPartitioner of Kafka 3 hashes the key. */
+    private static Optional<String> settingThatIgnoresKeys(Map<String, Object> config) {
+        Object partitioner = config.get(ProducerConfig.PARTITIONER_CLASS_CONFIG);
+        if (partitioner == null) {
+            return has(config, ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG, "true")
+                    ? Optional.of("partitioner.ignore.keys=true")
+                    : Optional.empty();
+        }
+        String type = partitioner instanceof Class<?> known
+                ? known.getName()
+                : partitioner.toString().trim();
+        return type.endsWith(".DefaultPartitioner") ? Optional.empty() : Optional.of("partitioner.class=" + type);
+    }
+
+    private void warnOfOrder(String name, String setting, String effect) {
+        if (logged.add(name + "/" + setting)) {
+            logger.warn(
+                    ("distlock.txn.messages.ordered is true, but the messages of KafkaTemplate '%s' can lose their order, because %s %s."
+                                    + " Remove that setting, or name a template without it with withTemplate()")
+                            .formatted(name, setting, effect));
+        }
+    }
+
+    private static boolean has(Map<String, Object> config, String name, String value) {
+        return String.valueOf(config.get(name)).trim().equalsIgnoreCase(value);
+    }
+}
