@@ -25,7 +25,7 @@ public final class RabbitServer implements AutoCloseable {
     private final ServerProcess mapper;
     private final ServerProcess broker;
 
-    private RabbitServer(String program) {
+    private RabbitServer(String program, String node) {
         this.mapper =
                 ServerProcess.start(mapperHome, List.of("epmd", "-address", HOST, "-port", Integer.toString(port + 1)));
         Await.until("epmd listens", START_LIMIT, () -> listens(port + 1));
@@ -37,7 +37,7 @@ public final class RabbitServer implements AutoCloseable {
                         "HOME=" + path,
                         "ERL_EPMD_PORT=" + (port + 1),
                         "RUNNING_UNDER_SYSTEMD=true", // the script then becomes the server, which a kill ends
-                        "RABBITMQ_NODENAME=distlock@localhost",
+                        "RABBITMQ_NODENAME=" + node + "@localhost",
                         "RABBITMQ_NODE_IP_ADDRESS=" + HOST,
                         "RABBITMQ_NODE_PORT=" + port,
                         "RABBITMQ_DIST_PORT=" + (port + 2),
@@ -52,11 +52,15 @@ public final class RabbitServer implements AutoCloseable {
     }
 
     public static RabbitServer start() {
+        return start("distlock");
+    }
+
+    public static RabbitServer start(String node) {
         String program = System.getProperty(PROGRAM, "/usr/lib/rabbitmq/bin/rabbitmq-server");
         if (!Files.isExecutable(Path.of(program))) {
             throw new DevServerException("RabbitMQ is required: install rabbitmq-server, or set -D" + PROGRAM);
         }
-        RabbitServer server = new RabbitServer(program);
+        RabbitServer server = new RabbitServer(program, node);
         Await.until("RabbitMQ listens", START_LIMIT, () -> !server.broker.isAlive() || listens(server.port));
         if (!server.broker.isAlive()) {
             String log = server.broker.logTail();

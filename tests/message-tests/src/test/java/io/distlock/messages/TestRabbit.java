@@ -24,11 +24,23 @@ final class TestRabbit implements TestBroker {
     /** Also routes the keys {@code <destination>.*} to each destination. */
     static final String TOPIC_EXCHANGE = "amq.topic";
 
-    private final RabbitServer server = RabbitServer.start();
-    private final CachingConnectionFactory connections = new CachingConnectionFactory(server.host(), server.port());
-    private final RabbitTemplate template = new RabbitTemplate(connections);
+    private final RabbitServer server;
+    private final CachingConnectionFactory connections;
+    private final RabbitTemplate template;
     private final Map<String, List<Received>> taken = new ConcurrentHashMap<>();
-    private final TcpProxy network = TcpProxy.start(server.host(), server.port());
+    private final TcpProxy network;
+
+    TestRabbit() {
+        this("distlock");
+    }
+
+    /** The node's name is part of the cluster's default name. */
+    TestRabbit(String node) {
+        this.server = RabbitServer.start(node);
+        this.connections = new CachingConnectionFactory(server.host(), server.port());
+        this.template = new RabbitTemplate(connections);
+        this.network = TcpProxy.start(server.host(), server.port());
+    }
 
     @Override
     public int port() {

@@ -16,6 +16,9 @@ final class MessageBuffer {
     private int numbers;
     private int length;
 
+    /** The cluster field serves only a warning, so it gives way to messages once the limit is reached. */
+    private boolean omitsCluster;
+
     /** @param isOrdered false if all messages must fit in one row of the unordered format */
     MessageBuffer(BranchId branch, boolean isOrdered) {
         this.branch = branch;
@@ -27,8 +30,16 @@ final class MessageBuffer {
     }
 
     /** Throws {@link IllegalArgumentException} if the message does not fit. */
-    void add(MessageLine message) {
+    void add(MessageLine given) {
         int lengthMax = isOrdered ? ORDERED_LENGTH_MAX : MessageLines.LENGTH_MAX;
+        if (!omitsCluster && given.text().length() > lengthMax - length) {
+            omitsCluster = true;
+            messages.replaceAll((id, line) -> line.withoutCluster());
+            length = messages.values().stream()
+                    .mapToInt(line -> line.text().length())
+                    .sum();
+        }
+        MessageLine message = omitsCluster ? given.withoutCluster() : given;
         if (message.text().length() > lengthMax - length) {
             throw new IllegalArgumentException(
                     ("The message for '%s' is too large: it needs %d characters in Base64, and the messages of this transaction have %d of"

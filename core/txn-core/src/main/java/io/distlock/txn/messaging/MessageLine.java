@@ -11,10 +11,17 @@ record MessageLine(StoredMessage address, String text) {
     static MessageLine of(StoredMessage message) {
         String text = MessageLines.write(message);
         if (text.length() > MessageLines.LENGTH_MAX) {
+            text = MessageLines.write(message.withoutCluster());
+        }
+        if (text.length() > MessageLines.LENGTH_MAX) {
             throw new IllegalArgumentException(
                     "The message for '%s' is too large: it needs %d characters in Base64, and the limit is %d. Send a reference instead of the data"
                             .formatted(message.address(), text.length(), MessageLines.LENGTH_MAX));
         }
         return new MessageLine(message.withoutPayload(), text);
+    }
+
+    MessageLine withoutCluster() {
+        return of(MessageLines.message(text).withoutCluster());
     }
 }

@@ -23,6 +23,9 @@ public record StoredMessage(String id, String broker, String template, String de
     /** The partition that a Kafka message names. */
     public static final String PARTITION = "partition";
 
+    /** The broker of the instance that stored the message, if known. Releases that predate this field ignore it. */
+    public static final String CLUSTER = "cluster";
+
     /** Instances of the first release have this many messages in flight to one destination. */
     private static final int LANES_PER_DESTINATION = 4;
 
@@ -58,6 +61,12 @@ public record StoredMessage(String id, String broker, String template, String de
     StoredMessage withoutPayload() {
         Map<String, String> kept = new HashMap<>(fields);
         kept.keySet().retainAll(Set.of(KEY, ROUTING_KEY));
+        return new StoredMessage(id, broker, template, destination, kept);
+    }
+
+    StoredMessage withoutCluster() {
+        Map<String, String> kept = new HashMap<>(fields);
+        kept.remove(CLUSTER);
         return new StoredMessage(id, broker, template, destination, kept);
     }
 

@@ -71,7 +71,9 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
                 .serialize(record);
         warnings.checkCustomizations(name, template, factory);
         warnings.checkOrder(name, config, serialized);
-        return new StoredMessage(id, name(), name, serialized.topic(), KafkaFields.of(serialized));
+        Map<String, String> fields = KafkaFields.of(serialized);
+        ClusterIdentity cluster = senderOf(factory).cluster();
+        return new StoredMessage(id, name(), name, serialized.topic(), cluster.addTo(fields));
     }
 
     @Override
@@ -112,7 +114,12 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
     private KafkaSender senderOf(StoredMessage message) {
         KafkaTemplate<?, ?> template = (KafkaTemplate<?, ?>) templates.get(message.template());
-        return senders.computeIfAbsent(factoryOf(template, message.destination()), KafkaSender::new);
+        return senderOf(factoryOf(template, message.destination()));
+    }
+
+    private KafkaSender senderOf(ProducerFactory<?, ?> factory) {
+        return senders.computeIfAbsent(
+                factory, key -> new KafkaSender(key, new ConnectionOpener(beans.getBeanClassLoader())));
     }
 
     private static ProducerRecord<Object, Object> record(

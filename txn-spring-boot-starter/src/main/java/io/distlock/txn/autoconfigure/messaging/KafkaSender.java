@@ -15,11 +15,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -47,19 +49,20 @@ final class KafkaSender implements AutoCloseable {
     private static final Duration REOPEN_DELAY = Duration.ofSeconds(1);
 
     private final ProducerFactory<?, ?> original;
-    private final Function<Map<String, Object>, Producer<byte[], byte[]>> producers;
+    private final BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers;
     private final Executor opener;
     private final ReentrantLock lock = new ReentrantLock();
+    private final ClusterIdentity cluster = new ClusterIdentity("Kafka cluster", "");
     private volatile @Nullable Session session;
 
-    KafkaSender(ProducerFactory<?, ?> original) {
-        this(original, config -> new KafkaProducer<>(config), KafkaSender::runOnNewThread);
+    KafkaSender(ProducerFactory<?, ?> original, Executor opener) {
+        this(original, (config, bytes) -> new KafkaProducer<>(config, bytes, bytes), opener);
     }
 
     /** @param opener creates the producers, which can wait for a name server or a login */
     KafkaSender(
             ProducerFactory<?, ?> original,
-            Function<Map<String, Object>, Producer<byte[], byte[]>> producers,
+            BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers,
             Executor opener) {
         this.original = original;
         this.producers = producers;
@@ -68,6 +71,14 @@ final class KafkaSender implements AutoCloseable {
 
     Publication start(StoredMessage message) {
         return new Attempt(session(), message).start();
+    }
+
+    /** The first call opens the producer in the background, because an instance can store messages without ever delivering one. */
+    ClusterIdentity cluster() {
+        if (session == null) {
+            var unused = session();
+        }
+        return cluster;
     }
 
     /** Fails the records in flight; the table keeps them. The next record gets a new producer. */
@@ -86,7 +97,7 @@ final class KafkaSender implements AutoCloseable {
             Session current = session;
             if (current == null || current.hasEnded() || !config.equals(current.source)) {
                 close();
-                Session next = new Session(config);
+                Session next = new Session(config, cluster);
                 opener.execute(() -> next.open(producers));
                 session = next;
                 return next;
@@ -95,12 +106,6 @@ final class KafkaSender implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-    }
-
-    private static void runOnNewThread(Runnable task) {
-        Thread thread = new Thread(task, "distlock-txn-messages-producer");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static Map<String, Object> forDelivery(Map<String, Object> original) {
@@ -117,27 +122,45 @@ final class KafkaSender implements AutoCloseable {
         return config;
     }
 
+    /** A producer reveals the ID of its cluster only to its plugins. */
+    private static final class ClusterAwareSerializer extends ByteArraySerializer implements ClusterResourceListener {
+
+        private final ClusterIdentity cluster;
+
+        ClusterAwareSerializer(ClusterIdentity cluster) {
+            this.cluster = cluster;
+        }
+
+        @Override
+        public void onUpdate(ClusterResource resource) {
+            cluster.set(resource.clusterId());
+        }
+    }
+
     /** One producer. */
     private static final class Session {
 
         private final Map<String, Object> source;
+        private final ClusterIdentity cluster;
         private final CompletableFuture<Producer<byte[], byte[]>> producer = new CompletableFuture<>();
         private final long waitMillis;
         private final AtomicBoolean isClosed = new AtomicBoolean();
         private volatile long failedNanos;
 
-        Session(Map<String, Object> source) {
+        Session(Map<String, Object> source, ClusterIdentity cluster) {
+            this.cluster = cluster;
             this.source = new HashMap<>(source);
             Object maxBlock = source.getOrDefault(ProducerConfig.MAX_BLOCK_MS_CONFIG, WAIT_MAX_MILLIS);
             this.waitMillis = Math.min(Long.parseLong(maxBlock.toString().trim()), WAIT_MAX_MILLIS);
         }
 
-        void open(Function<Map<String, Object>, Producer<byte[], byte[]>> producers) {
+        void open(BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers) {
             CompletableFuture.delayedExecutor(OPEN_TIMEOUT.toSeconds(), TimeUnit.SECONDS, Runnable::run)
                     .execute(() -> fail(new TimeoutException(
                             "The producer has not started within %d s".formatted(OPEN_TIMEOUT.toSeconds()))));
             try {
-                Producer<byte[], byte[]> opened = producers.apply(forDelivery(source));
+                Producer<byte[], byte[]> opened =
+                        producers.apply(forDelivery(source), new ClusterAwareSerializer(cluster));
                 if (!producer.complete(opened)) {
                     opened.close(Duration.ZERO);
                 }
@@ -235,6 +258,7 @@ final class KafkaSender implements AutoCloseable {
             try {
                 var unused = producer.send(record, (metadata, failure) -> {
                     if (failure == null) {
+                        session.cluster.checkDelivered(message);
                         result.complete(null);
                     } else if (!Thread.currentThread().equals(caller)) {
                         failed(failure);

@@ -14,7 +14,7 @@ interface MessageBroker<M extends OutgoingMessage> extends MessageSender {
     Class<M> messageType();
 
     /**
-     * Does everything that needs the application's objects or the caller's thread. Does not contact the broker.
+     * Does everything that needs the application's objects or the caller's thread. Does not wait for the broker.
      *
      * @param context trace headers, unless the message has its own of the same names
      */

@@ -60,12 +60,14 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
             "sendToRabbit");
 
     private final Templates<RabbitTemplate> templates;
+    private final ConnectionOpener opener;
     private final Map<ConnectionFactory, RabbitSender> senders = new ConcurrentHashMap<>();
     private final Set<String> warnedExchanges = ConcurrentHashMap.newKeySet();
     private final Set<String> inspectedTemplates = ConcurrentHashMap.newKeySet();
 
     RabbitBroker(ConfigurableListableBeanFactory beans) {
         this.templates = new Templates<>(RabbitTemplate.class, beans);
+        this.opener = new ConnectionOpener(beans.getBeanClassLoader());
     }
 
     @Override
@@ -105,7 +107,8 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
         if (!message.mandatory()) {
             fields.put(MANDATORY, "false");
         }
-        return new StoredMessage(id, name(), name, message.exchange(), fields);
+        ClusterIdentity cluster = senderOf(connections).cluster();
+        return new StoredMessage(id, name(), name, message.exchange(), cluster.addTo(fields));
     }
 
     @Override
@@ -115,17 +118,16 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
         boolean mandatory = Boolean.parseBoolean(message.fields().getOrDefault(MANDATORY, "true"));
         String exchange = message.destination();
         String routingKey = field(message, StoredMessage.ROUTING_KEY);
-        RabbitSender sender =
-                senders.computeIfAbsent(templates.get(message.template()).getConnectionFactory(), RabbitSender::new);
-        if (sender.publish(exchange, routingKey, mandatory, properties, base64.decode(field(message, BODY)))) {
-            return;
-        }
-        if (!DelayedExchange.mayDelay(exchange, properties)) {
+        RabbitSender sender = senderOf(templates.get(message.template()).getConnectionFactory());
+        boolean isRouted =
+                sender.publish(exchange, routingKey, mandatory, properties, base64.decode(field(message, BODY)));
+        if (!isRouted && !DelayedExchange.mayDelay(exchange, properties)) {
             throw new RabbitRejectionException(
                     "The message is unroutable: no queue is bound to exchange '%s' for routing key '%s'"
                             .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
-        if (warnedExchanges.add(message.template() + "/" + exchange)) {
+        sender.cluster().checkDelivered(message);
+        if (!isRouted && warnedExchanges.add(message.template() + "/" + exchange)) {
             logger.warn(
                     ("Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages"
                                     + " count as delivered, because a delayed exchange returns all of them. If it is one, send them with"
@@ -147,6 +149,10 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     @Override
     public void close() {
         senders.values().forEach(RabbitSender::close);
+    }
+
+    private RabbitSender senderOf(ConnectionFactory factory) {
+        return senders.computeIfAbsent(factory, key -> new RabbitSender(key, opener));
     }
 
     /** The broker rejects a user ID other than that of the connection, and the instance that delivers can have another one. */

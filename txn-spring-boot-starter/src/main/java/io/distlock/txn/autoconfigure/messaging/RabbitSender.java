@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.logging.Log;
@@ -25,14 +26,35 @@ final class RabbitSender implements AutoCloseable {
     private static final Log logger = LogFactory.getLog(RabbitSender.class);
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Each node of a cluster without a name reports its own. */
+    private static final String UNNAMED_CLUSTER = " If these are nodes of one cluster, set its cluster_name.";
+
     private final ConnectionFactory factory;
+    private final Executor opener;
+    private final ClusterIdentity cluster = new ClusterIdentity("RabbitMQ cluster and virtual host", UNNAMED_CLUSTER);
+    private final AtomicBoolean hasConnected = new AtomicBoolean();
 
     /** At most one for each delivery thread. */
     private final Deque<Channel> idle = new ConcurrentLinkedDeque<>();
 
     /** Prefers the publisher connection, so that a resource alarm does not block the application's consumers. */
-    RabbitSender(ConnectionFactory factory) {
+    RabbitSender(ConnectionFactory factory, Executor opener) {
         this.factory = Objects.requireNonNullElse(factory.getPublisherConnectionFactory(), factory);
+        this.opener = opener;
+    }
+
+    /** The first call connects in the background, because an instance can store messages without ever delivering one. */
+    ClusterIdentity cluster() {
+        if (!hasConnected.getAndSet(true)) {
+            opener.execute(() -> {
+                try (Connection connection = factory.createConnection()) {
+                    identify(connection);
+                } catch (RuntimeException e) {
+                    logger.debug("RabbitMQ is unreachable. The next delivery identifies its cluster", e);
+                }
+            });
+        }
+        return cluster;
     }
 
     /** Returns false if the broker has returned the message as unroutable. */
@@ -76,12 +98,26 @@ final class RabbitSender implements AutoCloseable {
             abort(channel);
         }
         try (Connection connection = factory.createConnection()) {
+            hasConnected.set(true);
+            identify(connection);
             Channel channel = Objects.requireNonNull(
                             connection.getDelegate(), "The connection has no RabbitMQ connection")
                     .openChannel()
                     .orElseThrow(() -> new AmqpException("The RabbitMQ connection has no free channel"));
             channel.confirmSelect();
             return channel;
+        }
+    }
+
+    /** Reads what the broker has sent in its handshake. A failure must not prevent a delivery. */
+    private void identify(Connection connection) {
+        try {
+            Object name = Objects.requireNonNull(connection.getDelegate())
+                    .getServerProperties()
+                    .get("cluster_name");
+            cluster.set(name == null ? null : name + " " + factory.getVirtualHost());
+        } catch (RuntimeException e) {
+            logger.debug("The RabbitMQ cluster cannot be identified", e);
         }
     }
 

@@ -18,7 +18,7 @@ import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
 import org.springframework.amqp.rabbit.connection.SimpleRoutingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -77,7 +77,7 @@ class BrokerSerializationTests {
 
     @Test
     void springMessageIsUnwrappedForRabbit() {
-        beans.registerSingleton("plain", new RabbitTemplate(new CachingConnectionFactory()));
+        beans.registerSingleton("plain", new RabbitTemplate(mock(ConnectionFactory.class)));
 
         StoredMessage stored =
                 serializer.serialize(RabbitMessage.of("shop", "placed", new GenericMessage<>("text")), "id");
@@ -114,7 +114,7 @@ class BrokerSerializationTests {
     @Test
     void rabbitMessagesThatCouldNeverBeSentAreRejected() {
         beans.registerSingleton("routing", new RabbitTemplate(new SimpleRoutingConnectionFactory()));
-        beans.registerSingleton("plain", new RabbitTemplate(new CachingConnectionFactory()));
+        beans.registerSingleton("plain", new RabbitTemplate(mock(ConnectionFactory.class)));
         RabbitMessage plain = RabbitMessage.of("shop", "placed", "x").withTemplate("plain");
 
         assertRejected(plain.withTemplate("routing"), "routing connection factory");

@@ -151,7 +151,7 @@ class KafkaSenderTests {
 
     private static KafkaSender sender(Supplier<StubProducer> producers, Executor opener) {
         Map<String, Object> config = Map.of("max.block.ms", 20);
-        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), settings -> producers.get(), opener);
+        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), (settings, bytes) -> producers.get(), opener);
     }
 
     private static final class StubProducer extends MockProducer<byte[], byte[]> {
