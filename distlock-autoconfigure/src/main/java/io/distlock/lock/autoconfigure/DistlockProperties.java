@@ -204,13 +204,15 @@ public record DistlockProperties(
      * @param replicaTimeout Timeout for replica acknowledgements, after which the grant fails.
      * @param commandTimeout Command timeout, after which the outcome is unknown.
      * @param tokenMargin Additional retention of fencing tokens, to tolerate clock skew.
+     * @param batching Whether one script may cover several locks. Disable it behind a proxy that can gain shards.
      */
     public record Redis(
             @Nullable String connectionFactory,
             @DefaultValue("none") String waitForReplicas,
             @DefaultValue("500ms") Duration replicaTimeout,
             @DefaultValue("2s") Duration commandTimeout,
-            @DefaultValue("60s") Duration tokenMargin) {
+            @DefaultValue("60s") Duration tokenMargin,
+            @DefaultValue("true") boolean batching) {
 
         public Redis {
             requireReplicas("distlock.redis.wait-for-replicas", waitForReplicas);

@@ -93,7 +93,7 @@ final class ClusterConnections implements RedisConnections {
     }
 
     @Override
-    public int groupOf(String key) {
+    public Object groupOf(String key) {
         return SlotHash.getSlot(key);
     }
 

@@ -6,6 +6,9 @@ import java.util.Optional;
 /** Names of the keys and channels of a store. The keys of one lock share a hash slot. Immutable. */
 final class KeySpace {
 
+    /** The length of {@link #keys}. */
+    static final int KEYS_PER_LOCK = 5;
+
     private static final String TOKEN = ":token";
     private static final String QUEUE = ":queue";
     private static final String BEAT = ":beat";

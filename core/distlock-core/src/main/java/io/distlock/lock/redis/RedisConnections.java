@@ -31,8 +31,8 @@ interface RedisConnections {
     /** Whether it knows all masters of a cluster. */
     boolean isCluster();
 
-    /** Keys of one group may go into one command. */
-    int groupOf(String key);
+    /** Keys with equal groups may go into one command. */
+    Object groupOf(String key);
 
     /** Whether all of these keys may go into one command. */
     default boolean isOneGroup(Stream<String> keys) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * Locks on Redis 6.2 or later: one server, a master behind sentinels, or a cluster. An uncontended lock costs two commands,
  * one to take it and one to release it; a release reserves the lock for the first waiter, which claims it with one more command.
- * Except in a cluster, concurrent acquires and releases share commands.
+ * Except in a cluster, concurrent acquires and releases share commands; see {@link RedisLockStoreOptions#batching()}.
  *
  * <p>A grant is as durable as Redis keeps writes: a failover may lose it and let a second holder in. The second one then has
  * the larger fencing token, as long as the clocks of the servers differ by less than the token margin; the resource has to
@@ -93,7 +93,7 @@ public final class RedisLockStore implements LockStore {
      */
     public static RedisLockStore create(RedisClient client, RedisURI uri, RedisLockStoreOptions options) {
         return new RedisLockStore(
-                new StandaloneConnections(client, uri, new KeySpace(options.keyPrefix())), options, LuaScript.OFFER);
+                new StandaloneConnections(client, uri, options, System::nanoTime), options, LuaScript.OFFER);
     }
 
     /**

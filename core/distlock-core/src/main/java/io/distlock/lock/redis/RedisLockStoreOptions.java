@@ -12,9 +12,14 @@ import java.util.Objects;
  * @param tokenMargin how long the last fencing token is remembered beyond the grant that had it; larger than any jump of
  *     the server's clock
  * @param replicaPolicy how many replicas must have a grant before it is answered
+ * @param batching whether one script may cover several locks outside a cluster; must be false behind a proxy that can gain shards
  */
 public record RedisLockStoreOptions(
-        String keyPrefix, Duration commandTimeout, Duration tokenMargin, ReplicaPolicy replicaPolicy) {
+        String keyPrefix,
+        Duration commandTimeout,
+        Duration tokenMargin,
+        ReplicaPolicy replicaPolicy,
+        boolean batching) {
 
     private static final int KEY_PREFIX_LENGTH_MAX = 64;
 
@@ -29,26 +34,36 @@ public record RedisLockStoreOptions(
         requirePositive("tokenMargin", tokenMargin);
     }
 
-    /** Prefix {@code distlock}, 2 s for a call, tokens remembered for 60 s, no waiting for replicas. */
+    /** Creates options with batching. */
+    public RedisLockStoreOptions(
+            String keyPrefix, Duration commandTimeout, Duration tokenMargin, ReplicaPolicy replicaPolicy) {
+        this(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, true);
+    }
+
+    /** Prefix {@code distlock}, 2 s for a call, tokens remembered for 60 s, no waiting for replicas, batching. */
     public static RedisLockStoreOptions defaults() {
         return new RedisLockStoreOptions(
                 "distlock", Duration.ofSeconds(2), Duration.ofSeconds(60), ReplicaPolicy.none());
     }
 
     public RedisLockStoreOptions withKeyPrefix(String keyPrefix) {
-        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy);
+        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, batching);
     }
 
     public RedisLockStoreOptions withCommandTimeout(Duration commandTimeout) {
-        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy);
+        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, batching);
     }
 
     public RedisLockStoreOptions withTokenMargin(Duration tokenMargin) {
-        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy);
+        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, batching);
     }
 
     public RedisLockStoreOptions withReplicaPolicy(ReplicaPolicy replicaPolicy) {
-        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy);
+        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, batching);
+    }
+
+    public RedisLockStoreOptions withBatching(boolean batching) {
+        return new RedisLockStoreOptions(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, batching);
     }
 
     private static void requirePositive(String name, Duration duration) {

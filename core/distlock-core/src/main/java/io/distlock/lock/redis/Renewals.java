@@ -35,9 +35,9 @@ final class Renewals {
     }
 
     CompletionStage<List<RenewalResult>> run(List<Renewal> batch) {
-        Map<Integer, List<Integer>> placesByGroup = new LinkedHashMap<>();
+        Map<Object, List<Integer>> placesByGroup = new LinkedHashMap<>();
         for (int i = 0; i < batch.size(); i++) {
-            int group = connections.groupOf(keySpace.record(batch.get(i).key()));
+            Object group = connections.groupOf(keySpace.record(batch.get(i).key()));
             placesByGroup.computeIfAbsent(group, ignored -> new ArrayList<>()).add(i);
         }
         if (placesByGroup.size() == 1) {

@@ -2,6 +2,7 @@ package io.distlock.lock.redis;
 
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * each script completes before the next one is sent. Only {@code SCRIPT FLUSH}, or a server that stops accepting batches, can reorder
  * the calls that are in flight at that moment.
  *
+ * <p>No command covers several locks without a recent {@link KeySpaceProbe}. That includes renewals and locks that are acquired together.
+ *
  * <p>Thread-safe.
  */
 final class ScriptQueue {
@@ -39,34 +42,30 @@ final class ScriptQueue {
     private static final int WAITING_MAX = 100_000;
     private static final CompletableFuture<Boolean> PROCEED = CompletableFuture.completedFuture(true);
 
-    private enum Batching {
-        UNTESTED,
-        ON,
-        OFF
-    }
-
     private final NodeConnection node;
     private final KeySpaceProbe probe;
-    private final Runnable whenSharded;
+    private final KeyGroups groups;
+    private final ProbeResult probed;
     private final Deque<QueuedScript> waiting = new ArrayDeque<>(); // guarded by itself
     private boolean sending; // whether a turn is scheduled, running or paused; guarded by waiting
     private @Nullable CompletableFuture<Void> drained; // guarded by waiting
     private final Deque<QueuedScript> turn = new ArrayDeque<>(); // confined to the one turn
     private final Set<String> knownScripts = ConcurrentHashMap.newKeySet();
-    private volatile Batching batching = Batching.UNTESTED;
+    private volatile boolean batchRejected;
     private volatile Executor executor;
 
     /**
      * Creates the queue of a connection.
      *
      * @param executor runs the turns until a response reveals the event loop, which Lettuce does not expose
-     * @param whenSharded called if keys of different slots cannot share a script
+     * @param groups split by this queue if the keys of different locks cannot share a script
      */
-    ScriptQueue(NodeConnection node, Executor executor, KeySpaceProbe probe, Runnable whenSharded) {
+    ScriptQueue(NodeConnection node, Executor executor, KeySpaceProbe probe, KeyGroups groups, ProbeResult probed) {
         this.node = node;
         this.executor = executor;
         this.probe = probe;
-        this.whenSharded = whenSharded;
+        this.groups = groups;
+        this.probed = probed;
     }
 
     void add(QueuedScript script) {
@@ -150,21 +149,45 @@ final class ScriptQueue {
     private CompletableFuture<Boolean> sendNext() {
         List<QueuedScript> next = takeNext();
         QueuedScript first = next.get(0);
-        if (next.size() == 1) {
-            return observe(first.script().script(), first.sendAlone(node));
+        boolean alone = next.size() == 1;
+        if (alone
+                && (first.script().keys().length <= KeySpace.KEYS_PER_LOCK
+                        || first.call().isOver())) {
+            return sendAlone(first);
         }
-        if (batching == Batching.UNTESTED) {
+        if (alone && groups.isSplit()) {
+            return groups.isOne(first.script().keys()) ? sendAlone(first) : reject(first);
+        }
+        if (probed.isExpired()) {
             putBack(next);
-            return testBatching(first);
+            return probe(first);
         }
-        return observe(LuaScript.BATCH, new ScriptBatch(node, next, this::stopBatching).send());
+        return alone
+                ? sendAlone(first)
+                : observe(LuaScript.BATCH, new ScriptBatch(node, next, this::stopBatching).send());
+    }
+
+    private CompletableFuture<Boolean> sendAlone(QueuedScript queued) {
+        return observe(queued.script().script(), queued.sendAlone(node));
+    }
+
+    /** Responds as a cluster does, so that the caller sends its locks separately. */
+    private static CompletableFuture<Boolean> reject(QueuedScript queued) {
+        queued.reply()
+                .completeExceptionally(
+                        new RedisCommandExecutionException("CROSSSLOT These locks may be on different servers"));
+        return PROCEED;
+    }
+
+    private boolean mayBatch() {
+        return !batchRejected && !groups.isSplit() && (!probed.hasFailed() || probed.isExpired());
     }
 
     /** The first script, and those that can share its command. A second call on a lock is left for a later command. */
     private List<QueuedScript> takeNext() {
         QueuedScript first = turn.remove();
         if (turn.isEmpty()
-                || batching == Batching.OFF
+                || !mayBatch()
                 || !ScriptBatch.accepts(first.script())
                 || first.call().isOver()) {
             return List.of(first);
@@ -204,17 +227,24 @@ final class ScriptQueue {
         return known ? PROCEED : observed.toCompletableFuture();
     }
 
-    private CompletableFuture<Boolean> testBatching(QueuedScript first) {
+    private CompletableFuture<Boolean> probe(QueuedScript first) {
+        int connection = probed.connection();
         return PROCEED.thenCompose(now -> probe.isOneServer(first.call(), node)).handle((oneServer, failure) -> {
-            if (failure != null) {
-                if (!first.call().isOver()) { // a timeout proves nothing, so the next batch tests again
-                    stopBatching(RedisFailures.causeOf(failure));
+            if (failure == null) {
+                if (!oneServer) {
+                    groups.splitByLock();
+                    logUnbatched("a proxy distributes the keys over several servers");
                 }
-            } else if (oneServer) {
-                batching = Batching.ON;
-            } else {
-                whenSharded.run();
-                stopBatching("a proxy distributes the keys over several servers");
+                probed.set(oneServer, connection);
+            } else if (!first.call().isOver()) { // a timeout proves nothing, so the next batch tests again
+                Throwable cause = RedisFailures.causeOf(failure);
+                if (RedisFailures.isCrossSlot(cause)) {
+                    groups.splitBySlot();
+                }
+                if (!probed.hasFailed()) {
+                    logUnbatched(cause.toString());
+                }
+                probed.set(false, connection);
             }
             return true;
         });
@@ -222,13 +252,13 @@ final class ScriptQueue {
 
     private void stopBatching(Throwable rejection) {
         if (RedisFailures.isCrossSlot(rejection)) {
-            whenSharded.run();
+            groups.splitBySlot();
         }
-        stopBatching(rejection.toString());
+        batchRejected = true;
+        logUnbatched(rejection.toString());
     }
 
-    private void stopBatching(String reason) {
-        batching = Batching.OFF;
+    private static void logUnbatched(String reason) {
         log.info("Concurrent lock calls are not batched on this Redis connection: {}", reason);
     }
 }

@@ -3,11 +3,12 @@ package io.distlock.lock.redis;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.redis.RedisConnections.NodeConnection;
 import io.lettuce.core.ConnectionFuture;
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.netty.util.Timeout;
 import io.netty.util.Timer;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The connection to one server, or to the master that sentinels name, which it follows through failovers. */
@@ -35,19 +37,24 @@ final class StandaloneConnections implements RedisConnections {
     private final LazyConnection<StatefulRedisConnection<String, String>> connection;
     private final SentinelWatch sentinels;
     private final KeySpaceProbe probe;
+    private final LongSupplier nanoTime;
     private final AtomicLong heard = new AtomicLong();
 
     /** The latest connection with its queue, set before {@link #connection} returns it. */
     private volatile @Nullable NodeConnection latest;
 
     /** One address may lead to a cluster of one master, or to a proxy before many: these take no keys of several slots. */
-    private volatile boolean groupsBySlot;
+    private final KeyGroups groups = new KeyGroups();
 
-    StandaloneConnections(RedisClient client, RedisURI uri, KeySpace keySpace) {
+    StandaloneConnections(RedisClient client, RedisURI uri, RedisLockStoreOptions options, LongSupplier nanoTime) {
         this.client = client;
         this.uri = uri;
         this.sentinels = new SentinelWatch(client, uri);
-        this.probe = new KeySpaceProbe(keySpace);
+        this.probe = new KeySpaceProbe(new KeySpace(options.keyPrefix()));
+        this.nanoTime = nanoTime;
+        if (!options.batching()) {
+            groups.splitByLock();
+        }
         // a new connection asks the sentinels and does not wait for the back-off of the client's own reconnection
         this.connection = new LazyConnection<>(() -> connect().thenApply(this::use), StatefulConnection::isOpen);
     }
@@ -78,13 +85,13 @@ final class StandaloneConnections implements RedisConnections {
     }
 
     @Override
-    public int groupOf(String key) {
-        return groupsBySlot ? SlotHash.getSlot(key) : 0;
+    public Object groupOf(String key) {
+        return groups.of(key);
     }
 
     @Override
     public void groupBySlot() {
-        groupsBySlot = true;
+        groups.splitBySlot();
     }
 
     @Override
@@ -116,8 +123,16 @@ final class StandaloneConnections implements RedisConnections {
 
     private StatefulRedisConnection<String, String> use(StatefulRedisConnection<String, String> open) {
         NodeConnection direct = new NodeConnection(open.async(), heard, () -> connection.drop(open));
+        ProbeResult probed = new ProbeResult(nanoTime);
+        // the client's own reconnection keeps this connection object
+        open.addListener(new RedisConnectionStateListener() {
+            @Override
+            public void onRedisDisconnected(RedisChannelHandler<?, ?> handler) {
+                probed.connectionChanged();
+            }
+        });
         latest = direct.withQueue(
-                new ScriptQueue(direct, client.getResources().eventExecutorGroup(), probe, this::groupBySlot));
+                new ScriptQueue(direct, client.getResources().eventExecutorGroup(), probe, groups, probed));
         return open;
     }
 

@@ -19,10 +19,14 @@ import io.distlock.lock.spi.AcquireResult.Busy;
 import io.distlock.lock.spi.AcquireResult.Granted;
 import io.distlock.lock.spi.GiveUp;
 import io.distlock.lock.spi.Owner;
+import io.distlock.lock.spi.Renewal;
+import io.distlock.lock.spi.RenewalResult;
+import io.lettuce.core.cluster.SlotHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,6 +51,8 @@ class RedisBatchingIT {
     @RegisterExtension
     final RedisFixture fixture = new RedisFixture();
 
+    private final AtomicLong nanos = new AtomicLong();
+
     private RedisLockStore store;
 
     @BeforeAll
@@ -67,7 +73,7 @@ class RedisBatchingIT {
         redis.command("SCRIPT", "FLUSH");
         redis.command(("ACL SETUSER locks reset on >secret ~distlock:* &distlock:hints:* " + RedisFailures.ACL_COMMANDS)
                 .split(" ", -1));
-        store = fixture.open("redis://locks:secret@" + redis.address(), PATIENT);
+        store = fixture.open("redis://locks:secret@" + redis.address(), PATIENT, nanos::get);
     }
 
     @Test
@@ -253,11 +259,124 @@ class RedisBatchingIT {
 
             answers(inOneTurn((RedisNode) proxy.shardOf(record(0)), 16, this::acquire));
 
-            assertThat(IntStream.range(0, 16).mapToObj(RedisBatchingIT::record))
-                    .allMatch(record ->
-                            proxy.shardOf(record).command("EXISTS", record).equals("1"));
+            assertEachLockIsOnItsShard(proxy, 16);
             assertThat(store.takesTogether(List.of(key(0), key(1)))).isFalse();
         }
+    }
+
+    @Test
+    void proxyThatGainsAShardIsDetectedByTheNextProbe() throws Exception {
+        try (RedisNode second = RedisNode.start();
+                ShardingProxy proxy = new ShardingProxy(redis, second)) {
+            proxy.useShards(1);
+            store = fixture.open(proxy.uri(), PATIENT, nanos::get);
+            enableBatching();
+            proxy.useShards(2);
+            nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
+
+            answers(inOneTurn((RedisNode) proxy.shardOf(record(0)), 16, this::acquire));
+
+            assertEachLockIsOnItsShard(proxy, 16);
+        }
+    }
+
+    @Test
+    void proxyIsDetectedBeforeLocksAreAcquiredTogether() throws Exception {
+        try (RedisNode second = RedisNode.start();
+                ShardingProxy proxy = new ShardingProxy(redis, second)) {
+            store = fixture.open(proxy.uri(), PATIENT);
+
+            answer(store.acquireTogether(
+                    IntStream.range(0, 16).mapToObj(i -> command(i, OWNER)).toList()));
+
+            assertEachLockIsOnItsShard(proxy, 16);
+        }
+    }
+
+    @Test
+    void proxyIsDetectedBeforeLocksAreRenewedTogether() throws Exception {
+        try (RedisNode second = RedisNode.start();
+                ShardingProxy proxy = new ShardingProxy(redis, second)) {
+            store = fixture.open(proxy.uri(), PATIENT);
+            for (int i = 0; i < 16; i++) {
+                answer(acquire(i));
+            }
+
+            assertThat(answer(renew(16))).containsOnly(RenewalResult.RENEWED);
+        }
+    }
+
+    @Test
+    void probeIsRepeatedOnlyOnceItHasExpired() throws Exception {
+        enableBatching();
+        redis.command("CONFIG", "RESETSTAT");
+        answers(inOneTurn(2, this::release));
+        assertThat(calls(redis, "eval")).isZero();
+
+        nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
+        answers(inOneTurn(32, this::release));
+
+        assertThat(calls(redis, "eval")).isOne();
+    }
+
+    @Test
+    void probeIsRepeatedAfterTheClientReconnects() throws Exception {
+        enableBatching();
+        redis.command("CLIENT", "KILL", "USER", "locks");
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> redis.command("CLIENT", "LIST").contains("user=locks"));
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> answer(store.ping()));
+        redis.command("CONFIG", "RESETSTAT");
+
+        answers(inOneTurn(2, this::release));
+
+        assertThat(calls(redis, "eval")).isOne();
+    }
+
+    @Test
+    void batchingResumesAfterAFailedProbe() throws Exception {
+        enableBatching();
+        redis.command("CONFIG", "SET", "maxmemory", "1");
+        nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
+        assertThat(answers(inOneTurn(2, this::release))).containsOnly(ReleaseOutcome.NOT_HELD);
+        redis.command("CONFIG", "SET", "maxmemory", "0");
+        nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
+        redis.command("CONFIG", "RESETSTAT");
+
+        answers(inOneTurn(8, this::acquire));
+
+        assertThat(calls(redis, "evalsha")).isEqualTo(1 + 1);
+    }
+
+    @Test
+    void withoutBatchingEachScriptCoversOneLock() throws Exception {
+        store = fixture.open(redis.uri(), PATIENT.withBatching(false));
+        enableBatching();
+        answer(renew(1));
+        redis.command("CONFIG", "RESETSTAT");
+
+        answers(inOneTurn(8, this::acquire));
+        assertThat(answer(renew(8))).containsOnly(RenewalResult.RENEWED);
+
+        assertThat(calls(redis, "evalsha")).isEqualTo(1 + 8 + 8);
+        assertThat(calls(redis, "eval")).isZero();
+        int sameSlot = IntStream.iterate(1, i -> i + 1)
+                .filter(i -> SlotHash.getSlot(record(i)) == SlotHash.getSlot(record(0)))
+                .findFirst()
+                .orElseThrow();
+        assertThat(store.takesTogether(List.of(key(0), key(sameSlot)))).isFalse();
+    }
+
+    private static void assertEachLockIsOnItsShard(ShardingProxy proxy, int locks) {
+        assertThat(IntStream.range(0, locks).mapToObj(RedisBatchingIT::record))
+                .allMatch(record ->
+                        proxy.shardOf(record).command("EXISTS", record).equals("1"));
+    }
+
+    private CompletionStage<List<RenewalResult>> renew(int locks) {
+        return store.renew(IntStream.range(0, locks)
+                .mapToObj(i -> new Renewal(key(i), OWNER, LEASE))
+                .toList());
     }
 
     /** Loads all scripts that the tests use, and lets the store test the server. */

@@ -51,7 +51,7 @@ class RedisCommandCountIT {
     @Test
     void severalLocksOfOneCallCostTwoCommands() throws Exception {
         try (RedisServer redis = RedisServer.start();
-                LockEngine engine = LockEngine.start(fixture.open(redis.uri(), PATIENT))) {
+                LockEngine engine = LockEngine.start(fixture.open(redis.uri(), PATIENT, () -> 0))) {
             LockRequest request = LockRequest.keys("stock", List.of(3, 1, 2, 3));
             engine.acquire(request).release();
             redis.command("CONFIG", "RESETSTAT");

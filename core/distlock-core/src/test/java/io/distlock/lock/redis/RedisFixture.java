@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -35,11 +37,21 @@ final class RedisFixture implements AfterEachCallback {
     }
 
     RedisLockStore open(RedisURI uri, RedisLockStoreOptions options) {
+        return open(client -> RedisLockStore.create(client, uri, options));
+    }
+
+    /** Opens a store whose probes expire by the given clock. */
+    RedisLockStore open(String uri, RedisLockStoreOptions options, LongSupplier nanoTime) {
+        return open(client -> new RedisLockStore(
+                new StandaloneConnections(client, RedisURI.create(uri), options, nanoTime), options, LuaScript.OFFER));
+    }
+
+    private RedisLockStore open(Function<RedisClient, RedisLockStore> factory) {
         ClientResources resources = ClientResources.create();
         ClientResources derived = LockClients.resources(resources);
         RedisClient client = RedisClient.create(derived);
         client.setOptions(LockClients.options());
-        RedisLockStore store = RedisLockStore.create(client, uri, options);
+        RedisLockStore store = factory.apply(client);
         opened.add(store);
         opened.add(client);
         opened.add(() -> derived.shutdown(0, 1, TimeUnit.SECONDS));
@@ -50,7 +62,7 @@ final class RedisFixture implements AfterEachCallback {
     /** Creates a store whose offers and places in a queue outlast a test. The caller closes it. */
     static RedisLockStore withLongOffers(RedisClient client, RedisURI uri, RedisLockStoreOptions options) {
         return new RedisLockStore(
-                new StandaloneConnections(client, uri, new KeySpace(options.keyPrefix())), options, TestTimeout.NEVER);
+                new StandaloneConnections(client, uri, options, System::nanoTime), options, TestTimeout.NEVER);
     }
 
     @Override

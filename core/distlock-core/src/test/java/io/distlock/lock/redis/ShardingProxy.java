@@ -19,6 +19,7 @@ final class ShardingProxy implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<RedisServer> shards;
+    private volatile int shardsInUse = 2;
 
     ShardingProxy(RedisServer first, RedisServer second) throws IOException {
         this.shards = List.of(first, second);
@@ -31,6 +32,11 @@ final class ShardingProxy implements AutoCloseable {
         return "redis://127.0.0.1:" + listener.getLocalPort();
     }
 
+    /** Changes the routing, and keeps the connection. */
+    void useShards(int count) {
+        shardsInUse = count;
+    }
+
     RedisServer shardOf(String key) {
         return shards.get(indexOf(key));
     }
@@ -40,8 +46,8 @@ final class ShardingProxy implements AutoCloseable {
         listener.close();
     }
 
-    private static int indexOf(String key) {
-        return SlotHash.getSlot(key) % 2;
+    private int indexOf(String key) {
+        return SlotHash.getSlot(key) % shardsInUse;
     }
 
     private void serve() {

@@ -99,7 +99,8 @@ final class LettuceLockStores {
                     case "majority" -> ReplicaPolicy.majority(redis.replicaTimeout());
                     default -> ReplicaPolicy.atLeast(Integer.parseInt(waitForReplicas), redis.replicaTimeout());
                 };
-        return new RedisLockStoreOptions(properties.keyPrefix(), redis.commandTimeout(), redis.tokenMargin(), replicas);
+        return new RedisLockStoreOptions(
+                properties.keyPrefix(), redis.commandTimeout(), redis.tokenMargin(), replicas, redis.batching());
     }
 
     private static void shutdown(AbstractRedisClient client, ClientResources resources) {

@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
+import io.distlock.lock.autoconfigure.LockStoreFactory;
 import io.distlock.lock.autoconfigure.Refusals;
 import io.distlock.spring.ConfigurationException;
 import io.lettuce.core.RedisURI;
+import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
 import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -79,6 +84,21 @@ class RedisServerLookupTests {
         runner.withBean(LettuceConnectionFactory.class, () -> server(1))
                 .run(context -> assertThat(context.getBean(LockEngines.class).nameOf(""))
                         .isEqualTo("redis"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"distlock.redis.command-timeout=2s, true", "distlock.redis.batching=false, false"})
+    void batchingCanBeDisabled(String property, boolean together) {
+        runner.withBean(LettuceConnectionFactory.class, () -> server(1))
+                .withPropertyValues(property)
+                .run(context -> {
+                    try (LockStoreFactory.Created created =
+                            context.getBean(RedisLockStoreFactory.class).create()) {
+                        assertThat(created.store()
+                                        .takesTogether(List.of(LockKey.of("stock", 1), LockKey.of("stock", 2))))
+                                .isEqualTo(together);
+                    }
+                });
     }
 
     @Test
