@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A server is checked when it is formatted, and when it was started anew: {@link Durability} says what has to hold. What does not is
  * answered with {@code UNSAFE_SERVER}, and a server whose start nobody has looked at with {@code NOT_ADMITTED}. Commands needed:
- * scripts, {@code INFO}, {@code CONFIG GET}, hashes.
+ * scripts, {@code INFO}, {@code CONFIG GET}, hashes. Under {@code FSYNC_ALWAYS}, the disk settings are also checked every ten seconds of use.
  *
  * <p>Each script compares the server's replication id with that of its admission, and looks for replicas. That one number stands for
  * the process and its role: a master draws it at its start, when it gets its first replica and when it is promoted, and a replica takes
@@ -51,10 +51,12 @@ public final class RedisAcceptorNode implements AcceptorNode {
 
     private final ServerLink link;
     private final RedisAcceptorOptions options;
+    private final SyncWatch sync;
     private final byte[] key;
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    private RedisAcceptorNode(ServerLink link, RedisAcceptorOptions options) {
+    RedisAcceptorNode(ServerLink link, RedisAcceptorOptions options, SyncWatch sync) {
+        this.sync = sync;
         this.link = link;
         this.options = options;
         this.key = options.key().getBytes(StandardCharsets.UTF_8);
@@ -66,7 +68,10 @@ public final class RedisAcceptorNode implements AcceptorNode {
      * @param client stays the caller's, who closes it after the node
      */
     public static RedisAcceptorNode create(RedisClient client, RedisURI uri, RedisAcceptorOptions options) {
-        return new RedisAcceptorNode(new ServerLink(client, uri, options.reconnectAfter(), System::nanoTime), options);
+        return new RedisAcceptorNode(
+                new ServerLink(client, uri, options.reconnectAfter(), System::nanoTime),
+                options,
+                new SyncWatch(System::nanoTime));
     }
 
     @Override
@@ -84,7 +89,7 @@ public final class RedisAcceptorNode implements AcceptorNode {
         CompletableFuture<Reply> answer = new CompletableFuture<>();
         answer.whenComplete((reply, failure) -> unanswered.decrementAndGet());
         link.get()
-                .thenAccept(connection -> send(connection.async(), request, answer))
+                .thenAccept(connection -> sendIfSyncing(connection.async(), request, answer))
                 .exceptionally(failure -> fail(answer, failure));
         return answer;
     }
@@ -92,6 +97,23 @@ public final class RedisAcceptorNode implements AcceptorNode {
     @Override
     public void close() {
         link.close();
+    }
+
+    private void sendIfSyncing(
+            RedisAsyncCommands<String, String> commands, Request request, CompletableFuture<Reply> answer) {
+        if (options.durability() != Durability.FSYNC_ALWAYS || !sync.claimCheck()) {
+            send(commands, request, answer);
+            return;
+        }
+        sync.check(commands)
+                .thenAccept(syncs -> {
+                    if (syncs) {
+                        send(commands, request, answer);
+                    } else {
+                        answer.complete(refused(request, Cause.UNSAFE_SERVER));
+                    }
+                })
+                .exceptionally(failure -> fail(answer, failure));
     }
 
     /** The usual reply goes straight to who waits for it, since a round pays for every stage between; what is rare may take more. */

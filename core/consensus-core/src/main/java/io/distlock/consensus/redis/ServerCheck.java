@@ -37,9 +37,12 @@ record ServerCheck(String runId, boolean safe) {
     static boolean isSafe(String server, Map<String, String> settings, Durability durability) {
         boolean evicts =
                 !"0".equals(settings.get("maxmemory")) && !"noeviction".equals(settings.get("maxmemory-policy"));
-        boolean syncs = "yes".equals(settings.get("appendonly")) && "always".equals(settings.get("appendfsync"));
         boolean alone = first(MODE, server).equals("standalone");
-        return alone && !evicts && (syncs || durability == Durability.RESTART_QUARANTINE);
+        return alone && !evicts && (syncs(settings) || durability == Durability.RESTART_QUARANTINE);
+    }
+
+    static boolean syncs(Map<String, String> settings) {
+        return "yes".equals(settings.get("appendonly")) && "always".equals(settings.get("appendfsync"));
     }
 
     private static String first(Pattern pattern, String text) {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -212,6 +213,23 @@ class RedisRegisterIT {
         Awaitility.await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> assertThat(ask(0))
                 .isEqualTo(new Reply.Refused(1, Cause.UNSAFE_SERVER)));
         assertThat(value(register.get(KEY))).contains("before");
+    }
+
+    @Test
+    void runningServerIsNotCountedWhileItDoesNotSync() {
+        AtomicLong nanos = new AtomicLong();
+        ServerLink link = new ServerLink(client, RedisURI.create(servers.node(0).uri()), Duration.ZERO, nanos::get);
+        AcceptorNode node = new RedisAcceptorNode(link, RedisAcceptorOptions.of("g"), new SyncWatch(nanos::get));
+        nodes.get(0).close();
+        nodes = List.of(node, nodes.get(1), nodes.get(2));
+        assertThat(ask(0)).isNotInstanceOf(Reply.Refused.class);
+
+        servers.node(0).command("CONFIG", "SET", "appendfsync", "everysec");
+        nanos.addAndGet(SyncWatch.INTERVAL.toNanos());
+        assertThat(List.of(ask(0), ask(0))).containsOnly(new Reply.Refused(1, Cause.UNSAFE_SERVER));
+
+        servers.node(0).command("CONFIG", "SET", "appendfsync", "always");
+        assertThat(ask(0)).isNotInstanceOf(Reply.Refused.class);
     }
 
     @Test
