@@ -11,6 +11,7 @@
   <logger name="org.apache.activemq" level="OFF"/>
   <!-- what is broken on purpose complains, too -->
   <logger name="io.distlock.txn" level="OFF"/>
+  <logger name="io.distlock.txn.autoconfigure.http.servlet.JettyThreadsWarning" level="WARN"/>
   <logger name="org.springframework.context" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>

@@ -18,14 +18,21 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationContext;
+import org.springframework.mock.web.MockServletContext;
 
 class HttpBranchAutoConfigurationTests {
 
@@ -94,6 +101,36 @@ class HttpBranchAutoConfigurationTests {
                 .run(context -> assertThat(
                                 context.getBean(FilterRegistrationBean.class).getOrder())
                         .isEqualTo(-200));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jetty/12.1.13, local.server.port=8080, true",
+        "jetty/12.1.13, local.server.port=8080 spring.threads.virtual.enabled=true distlock.strict=true, true",
+        "jetty/12.1.13, local.server.port=8080 server.jetty.threads.max=1000, false",
+        "jetty/12.1.13, deployed-as=war, false",
+        "Apache Tomcat/11.0.27, local.server.port=8080, false"
+    })
+    @ExtendWith(OutputCaptureExtension.class)
+    void embeddedJettyWarnsUntilItsThreadLimitIsSet(
+            String server, String properties, boolean warns, CapturedOutput output) {
+        new WebApplicationContextRunner(() -> {
+                    var context = new AnnotationConfigServletWebApplicationContext();
+                    context.setServletContext(new MockServletContext() {
+                        @Override
+                        public String getServerInfo() {
+                            return server;
+                        }
+                    });
+                    return context;
+                })
+                .withConfiguration(CONFIGURATIONS)
+                .withPropertyValues(ENABLED)
+                .withPropertyValues(properties.split(" ", -1))
+                .run(context -> context.publishEvent(
+                        new ApplicationReadyEvent(new SpringApplication(), new String[0], context, null)));
+
+        assertThat(output.getAll().contains("Set server.jetty.threads.max")).isEqualTo(warns);
     }
 
     @Test

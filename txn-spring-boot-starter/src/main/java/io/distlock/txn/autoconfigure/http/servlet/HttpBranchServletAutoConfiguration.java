@@ -33,4 +33,9 @@ public final class HttpBranchServletAutoConfiguration {
         registration.setDispatcherTypes(EnumSet.of(DispatcherType.REQUEST));
         return registration;
     }
+
+    @Bean
+    JettyThreadsWarning httpBranchJettyThreadsWarning() {
+        return new JettyThreadsWarning();
+    }
 }
