@@ -10,7 +10,8 @@ public final class SslBundleChoice {
     private SslBundleChoice() {}
 
     /**
-     * The bundle to connect with; what the JVM trusts where TLS is enabled without a name; null for plain connections.
+     * The bundle to connect with; what the JVM trusts where TLS is enabled without a name; null for plain connections. A named bundle
+     * is a {@link ReloadingSslBundle}.
      *
      * @param property that names the bundle
      * @throws ConfigurationException if the application has no bundles
@@ -28,6 +29,6 @@ public final class SslBundleChoice {
                     "%s is '%s', and the application has no SSL bundles".formatted(property, name),
                     "Define spring.ssl.bundle.*, or remove the property.");
         }
-        return bundles.getBundle(name);
+        return new ReloadingSslBundle(bundles, name);
     }
 }

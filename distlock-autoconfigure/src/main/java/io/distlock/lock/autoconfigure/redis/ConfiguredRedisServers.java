@@ -1,12 +1,17 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import io.distlock.spring.ReloadingSslBundle;
 import io.lettuce.core.SslOptions;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -18,10 +23,16 @@ final class ConfiguredRedisServers {
 
     private final BeanFactory beans;
     private final Environment environment;
+    private final Optional<ReloadingSslBundle> sslBundle;
 
     ConfiguredRedisServers(BeanFactory beans, Environment environment) {
         this.beans = beans;
         this.environment = environment;
+        this.sslBundle = Optional.ofNullable(Binder.get(environment)
+                        .bind(PREFIX + "ssl.bundle", String.class)
+                        .orElse(null))
+                .flatMap(name -> ReloadingSslBundle.find(
+                        beans.getBeanProvider(SslBundles.class).getIfUnique(), name));
     }
 
     /** Whether an address was really set: what Spring Boot takes without one is no reason to keep locks there. */
@@ -48,6 +59,16 @@ final class ConfiguredRedisServers {
             ssl = SslOptions.create(); // the connection details do not reflect the scheme
         }
         return RedisServers.of(details.configuration(), environment.getProperty(PREFIX + "client-name"), ssl);
+    }
+
+    /** The bundle of {@code spring.data.redis.ssl.bundle}, if the given servers are the configured ones. */
+    Optional<ReloadingSslBundle> sslBundleOf(RedisServers servers) {
+        return sslBundle.filter(
+                bundle -> details().find() != null && !Collections.disjoint(addresses(servers), addresses(get())));
+    }
+
+    private static List<String> addresses(RedisServers servers) {
+        return RedisUris.of(servers).stream().map(LettuceLockStores::address).toList();
     }
 
     private RedisDetails details() {

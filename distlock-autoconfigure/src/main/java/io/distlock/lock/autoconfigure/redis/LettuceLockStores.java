@@ -7,6 +7,7 @@ import io.distlock.lock.redis.RedisLockStore;
 import io.distlock.lock.redis.RedisLockStoreOptions;
 import io.distlock.lock.redis.ReplicaPolicy;
 import io.distlock.lock.spi.LockStore;
+import io.distlock.spring.ReloadingSslBundle;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -36,7 +38,8 @@ final class LettuceLockStores {
 
     private LettuceLockStores() {}
 
-    static Created create(RedisServers servers, DistlockProperties properties) {
+    /** @param bundle the source of the servers' certificates, if it is known */
+    static Created create(RedisServers servers, Optional<ReloadingSslBundle> bundle, DistlockProperties properties) {
         List<RedisURI> uris = RedisUris.of(servers);
         uris.forEach(LettuceLockStores::connectSoon);
         ClientResources resources = servers.client()
@@ -44,6 +47,11 @@ final class LettuceLockStores {
                 .map(LockClients::resources)
                 .orElseGet(LockClients::resources);
         ClientOptions given = servers.client().getClientOptions().orElseGet(ClientOptions::create);
+        if (bundle.isPresent()) {
+            given = given.mutate()
+                    .sslOptions(new RenewedSslOptions(given.getSslOptions(), bundle.get()))
+                    .build();
+        }
         if (servers.configuration() instanceof RedisClusterConfiguration) {
             RedisClusterClient client = RedisClusterClient.create(resources, uris);
             client.setOptions(LockClients.clusterOptions(given));
@@ -64,7 +72,7 @@ final class LettuceLockStores {
         return uris.stream().map(LettuceLockStores::address).collect(Collectors.joining(", "));
     }
 
-    private static String address(RedisURI uri) {
+    static String address(RedisURI uri) {
         if (!uri.getSentinels().isEmpty()) {
             return "%s of sentinels %s".formatted(uri.getSentinelMasterId(), addresses(uri.getSentinels()));
         }

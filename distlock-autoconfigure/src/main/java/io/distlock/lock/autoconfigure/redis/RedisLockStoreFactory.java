@@ -46,6 +46,6 @@ final class RedisLockStoreFactory implements LockStoreFactory {
                     "No address of Redis is set, so locks go to the default of Spring Boot. Set spring.data.redis.host; or, for"
                             + " locks without Redis, distlock.zookeeper.connect-string or another distlock.store");
         }
-        return LettuceLockStores.create(found, properties);
+        return LettuceLockStores.create(found, servers.sslBundleOf(found), properties);
     }
 }

@@ -1,6 +1,7 @@
 package io.distlock.lock.autoconfigure.redis;
 
 import io.distlock.lock.autoconfigure.LockConfigurationException;
+import io.distlock.spring.ReloadingSslBundle;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -84,6 +85,10 @@ final class RedisServerLookup {
                 "Cannot determine the Redis servers of bean '%s', which is a %s"
                         .formatted(name, factory.getClass().getName()),
                 ACTION);
+    }
+
+    Optional<ReloadingSslBundle> sslBundleOf(RedisServers servers) {
+        return configured.sslBundleOf(servers);
     }
 
     /** Adopting the client's address instead would separate this instance from those of an earlier release. */

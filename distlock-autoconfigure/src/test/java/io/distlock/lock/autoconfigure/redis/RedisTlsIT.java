@@ -2,6 +2,7 @@ package io.distlock.lock.autoconfigure.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.Certificates;
 import io.distlock.devservers.RedisNode;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Locks over TLS, with the certificates of {@code spring.data.redis.ssl}. */
@@ -68,6 +71,33 @@ class RedisTlsIT {
                         assertThat(next).succeedsWithin(TestTimeout.LIMIT);
                         next.join().close();
                     });
+        }
+    }
+
+    @Test
+    void newConnectionsUseARenewedBundle() throws Exception {
+        try (RedisNode redis = RedisNode.start(tls.on(RedisOptions.defaults()))) {
+            runner.withPropertyValues(
+                            "spring.data.redis.host=127.0.0.1",
+                            "spring.data.redis.port=" + tls.port(),
+                            "spring.data.redis.ssl.bundle=redis",
+                            "spring.ssl.bundle.jks.redis.protocol=TLS",
+                            "spring.ssl.bundle.jks.renewed.truststore.location=file:" + tls.trustStore(),
+                            "spring.ssl.bundle.jks.renewed.truststore.password=" + Certificates.PASSWORD)
+                    .run(context -> {
+                        LockManager locks = context.getBean(LockManager.class);
+                        LockRequest request = JOB.withWaitTime(Duration.ofSeconds(1));
+                        assertThatThrownBy(() -> locks.acquire(request)).isInstanceOf(LockStoreException.class);
+
+                        context.getBean(SslBundleRegistry.class)
+                                .updateBundle(
+                                        "redis",
+                                        context.getBean(SslBundles.class).getBundle("renewed"));
+
+                        await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> locks.acquire(request)
+                                .close());
+                    });
+            assertThat(redis.isRunning()).isTrue();
         }
     }
 

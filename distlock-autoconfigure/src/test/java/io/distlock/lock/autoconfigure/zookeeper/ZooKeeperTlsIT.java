@@ -3,6 +3,7 @@ package io.distlock.lock.autoconfigure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.devservers.Certificates;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperTls;
 import io.distlock.lock.LockHandle;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** A real server that wants to see a certificate. */
@@ -83,6 +86,32 @@ class ZooKeeperTlsIT {
                     context.close();
                     Awaitility.await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(created)
                             .noneMatch(Files::exists));
+                });
+    }
+
+    @Test
+    void newConnectionsUseARenewedBundle() {
+        Path former = Certificates.keyStore(certificates, "former");
+        runner.withPropertyValues(server.bundle("locks"))
+                .withPropertyValues(server.bundle("renewed"))
+                .withPropertyValues(
+                        "spring.ssl.bundle.jks.locks.keystore.location=" + former.toUri(),
+                        "distlock.zookeeper.ssl.bundle=locks",
+                        "distlock.zookeeper.acl=open",
+                        "distlock.key-prefix=renewal",
+                        "distlock.wait-time=1s")
+                .run(context -> {
+                    LockManager locks = context.getBean(LockManager.class);
+                    assertThatThrownBy(() -> locks.acquire(JOB)).isInstanceOf(LockStoreException.class);
+
+                    context.getBean(SslBundleRegistry.class)
+                            .updateBundle(
+                                    "locks", context.getBean(SslBundles.class).getBundle("renewed"));
+
+                    Awaitility.await()
+                            .atMost(TestTimeout.LIMIT)
+                            .ignoreExceptions()
+                            .untilAsserted(() -> locks.acquire(JOB).close());
                 });
     }
 

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Collections;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,19 +25,24 @@ import org.springframework.boot.ssl.SslOptions;
 /**
  * The certificates of an SSL bundle as files, because ZooKeeper's client reads nothing else. They are in a directory of their own
  * that only this user may read, encrypted with a password that only this object knows, and gone once it is closed. The client
- * reads them at every connection. Immutable.
+ * reads them at every connection. Thread-safe.
  */
 public final class TlsFiles implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TlsFiles.class);
 
     private static final String TYPE = "PKCS12";
+    private static final String DRAFT = "draft.p12";
 
     private final Path directory;
     private final Map<String, String> settings;
+    private final char[] password;
+    private final Lock writing = new ReentrantLock();
+    private boolean closed; // guarded by writing
 
-    private TlsFiles(Path directory, Map<String, String> settings) {
+    private TlsFiles(Path directory, Map<String, String> settings, char[] password) {
         this.directory = directory;
+        this.password = password;
         this.settings = Map.copyOf(settings);
     }
 
@@ -46,19 +54,12 @@ public final class TlsFiles implements AutoCloseable {
         try {
             Path directory = Files.createTempDirectory("distlock-tls"); // for its owner alone
             try {
-                KeyStore keys = bundle.getStores().getKeyStore();
-                if (keys != null) {
-                    store(settings, "keyStore", keysOf(bundle, keys, password), directory, password);
-                }
-                KeyStore trusted = bundle.getStores().getTrustStore();
-                if (trusted != null) {
-                    store(settings, "trustStore", certificatesOf(trusted), directory, password);
-                }
+                settings.putAll(store(bundle, directory, password));
                 SslOptions options = bundle.getOptions();
                 list(options.getEnabledProtocols())
                         .ifPresent(all -> settings.put("zookeeper.ssl.enabledProtocols", all));
                 list(options.getCiphers()).ifPresent(all -> settings.put("zookeeper.ssl.ciphersuites", all));
-                return new TlsFiles(directory, settings);
+                return new TlsFiles(directory, settings, password);
             } catch (IOException | GeneralSecurityException | RuntimeException e) {
                 delete(directory);
                 throw e;
@@ -76,18 +77,59 @@ public final class TlsFiles implements AutoCloseable {
         return settings;
     }
 
+    /** Replaces the files for the client's next connection. Never throws, because that would skip the bundle's other update handlers. */
+    void update(SslBundle bundle) {
+        writing.lock();
+        try {
+            if (!closed) {
+                store(bundle, directory, password);
+            }
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            log.warn(
+                    "Could not write the updated SSL bundle to {}, so the ZooKeeper client keeps its former certificates. Correct the"
+                            + " bundle, or restart the application before they expire.",
+                    directory,
+                    e);
+        } finally {
+            writing.unlock();
+        }
+    }
+
     @Override
     public void close() {
-        delete(directory);
+        writing.lock();
+        try {
+            closed = true;
+            delete(directory);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** Returns the settings that name the files. */
+    private static Map<String, String> store(SslBundle bundle, Path directory, char[] password)
+            throws IOException, GeneralSecurityException {
+        Map<String, String> settings = new HashMap<>();
+        KeyStore keys = bundle.getStores().getKeyStore();
+        if (keys != null) {
+            store(settings, "keyStore", keysOf(bundle, keys, password), directory, password);
+        }
+        KeyStore trusted = bundle.getStores().getTrustStore();
+        if (trusted != null) {
+            store(settings, "trustStore", certificatesOf(trusted), directory, password);
+        }
+        return settings;
     }
 
     private static void store(
             Map<String, String> settings, String kind, KeyStore store, Path directory, char[] password)
             throws IOException, GeneralSecurityException {
         Path file = directory.resolve(kind + ".p12");
-        try (OutputStream out = Files.newOutputStream(file)) {
+        Path draft = directory.resolve(DRAFT);
+        try (OutputStream out = Files.newOutputStream(draft)) {
             store.store(out, password);
         }
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE); // the client may be connecting
         settings.put("zookeeper.ssl." + kind + ".location", file.toString());
         settings.put("zookeeper.ssl." + kind + ".password", String.valueOf(password));
         settings.put("zookeeper.ssl." + kind + ".type", TYPE);
@@ -135,6 +177,7 @@ public final class TlsFiles implements AutoCloseable {
         try {
             Files.deleteIfExists(directory.resolve("keyStore.p12"));
             Files.deleteIfExists(directory.resolve("trustStore.p12"));
+            Files.deleteIfExists(directory.resolve(DRAFT));
             Files.deleteIfExists(directory);
         } catch (IOException e) {
             log.warn("Could not remove the certificates for ZooKeeper in {}", directory, e);

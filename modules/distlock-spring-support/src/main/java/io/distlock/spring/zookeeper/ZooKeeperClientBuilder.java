@@ -1,6 +1,7 @@
 package io.distlock.spring.zookeeper;
 
 import io.distlock.spring.ConfigurationException;
+import io.distlock.spring.ReloadingSslBundle;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -116,8 +117,7 @@ public final class ZooKeeperClientBuilder {
 
     /** Makes a client and starts it. It connects in the background. */
     public OwnZooKeeperClient start() {
-        Optional<TlsFiles> files =
-                Optional.ofNullable(sslBundle).map(bundle -> TlsFiles.write(bundle, new SecureRandom()));
+        Optional<TlsFiles> files = Optional.ofNullable(sslBundle).map(bundle -> writeFiles(bundle));
         try {
             files.ifPresent(written -> written.settings().forEach(config::setProperty));
             CuratorFramework client = builder.zkClientConfig(config).build();
@@ -127,6 +127,19 @@ public final class ZooKeeperClientBuilder {
             files.ifPresent(TlsFiles::close);
             throw e;
         }
+    }
+
+    private static TlsFiles writeFiles(SslBundle bundle) {
+        if (!(bundle instanceof ReloadingSslBundle reloading)) {
+            return TlsFiles.write(bundle, new SecureRandom());
+        }
+        SslBundle written = reloading.current();
+        TlsFiles files = TlsFiles.write(written, new SecureRandom());
+        reloading.onUpdate(files::update);
+        if (!reloading.current().equals(written)) { // updated before the handler was registered
+            files.update(reloading);
+        }
+        return files;
     }
 
     private static final class CreatorOnly implements ACLProvider {

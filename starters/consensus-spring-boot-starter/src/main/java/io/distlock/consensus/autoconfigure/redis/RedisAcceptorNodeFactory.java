@@ -130,7 +130,10 @@ final class RedisAcceptorNodeFactory implements AcceptorNodeFactory, DisposableB
     private static SslOptions ssl(SslBundle bundle) {
         SslOptions.Builder ssl = SslOptions.builder()
                 .keyManager(bundle.getManagers().getKeyManagerFactory())
-                .trustManager(bundle.getManagers().getTrustManagerFactory());
+                .trustManager(bundle.getManagers().getTrustManagerFactory())
+                // The lines above reject an unusable bundle at once. This runs for each connection, and sees a renewal.
+                .sslContext(context -> context.keyManager(bundle.getManagers().getKeyManagerFactory())
+                        .trustManager(bundle.getManagers().getTrustManagerFactory()));
         String[] ciphers = bundle.getOptions().getCiphers();
         if (ciphers != null) {
             ssl.cipherSuites(ciphers);

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** A node over TLS, with an SSL bundle of its own, beside two without. */
@@ -46,7 +48,7 @@ class ConsensusTlsIT {
     }
 
     @Test
-    void bundleOfANodeIsUsedForItAlone() throws Exception {
+    void bundleOfANodeIsUsedForItAloneAndFollowsRenewals() throws Exception {
         try (RedisServers plain = RedisServers.start(2, RedisOptions.defaults().withAppendOnly());
                 RedisNode secure =
                         RedisNode.start(tls.on(RedisOptions.defaults().withAppendOnly()))) {
@@ -72,6 +74,19 @@ class ConsensusTlsIT {
             group.withPropertyValues("distlock.consensus.nodes.c.ssl.enabled=true")
                     .run(context -> assertThat(standingOf(context.getBean(ConsensusGroup.class)))
                             .isEqualTo(Standing.AWAY));
+            group.withPropertyValues(
+                            "distlock.consensus.nodes.c.ssl.bundle=former", "spring.ssl.bundle.jks.former.protocol=TLS")
+                    .run(context -> {
+                        ConsensusGroup nodes = context.getBean(ConsensusGroup.class);
+                        assertThat(standingOf(nodes)).isEqualTo(Standing.AWAY);
+
+                        context.getBean(SslBundleRegistry.class)
+                                .updateBundle(
+                                        "former",
+                                        context.getBean(SslBundles.class).getBundle("redis"));
+
+                        Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> standingOf(nodes) == Standing.MEMBER);
+                    });
             assertThat(secure.isRunning()).isTrue();
         }
     }
