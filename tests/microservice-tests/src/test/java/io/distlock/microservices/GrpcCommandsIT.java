@@ -1,6 +1,7 @@
 package io.distlock.microservices;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.StringValue;
 import io.distlock.devservers.Certificates;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -47,7 +49,11 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerExecutorProvider;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
@@ -110,6 +116,26 @@ class GrpcCommandsIT {
             assertThat(intercepted)
                     .containsExactlyInAnyOrder("global client", "channel builder", "server builder", "global server");
         }));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void commandsUseARenewedBundle(CapturedOutput output) {
+        stock().run(stock -> order(stock)
+                .withPropertyValues(
+                        "spring.grpc.client.channel.stock.ssl.bundle=former",
+                        "spring.ssl.bundle.jks.former.protocol=TLS")
+                .run(context -> {
+                    assertThatThrownBy(() -> assertCommandArrives(context))
+                            .hasStackTraceContaining("SSLHandshakeException");
+
+                    context.getBean(SslBundleRegistry.class)
+                            .updateBundle(
+                                    "former", context.getBean(SslBundles.class).getBundle("stock"));
+
+                    assertCommandArrives(context);
+                    assertThat(output).contains("existing gRPC channels to 'stock' keep the former certificates");
+                }));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.grpc;
 
+import io.distlock.spring.ReloadingSslBundle;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.PlainTextWarning;
@@ -12,6 +13,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.stub.ClientCalls;
 import java.util.Map;
 import java.util.Set;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.BeanFactory;
@@ -21,6 +24,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -36,6 +41,8 @@ import org.springframework.grpc.server.ServerBuilderCustomizer;
 @ConditionalOnBean(BranchCaller.class)
 public final class GrpcBranchAutoConfiguration {
 
+    private static final Log logger = LogFactory.getLog(GrpcBranchAutoConfiguration.class);
+
     @Bean
     <T extends ManagedChannelBuilder<T>> GrpcChannelBuilderCustomizer<T> grpcBranchChannelCustomizer(
             ServiceBranches branches) {
@@ -44,13 +51,34 @@ public final class GrpcBranchAutoConfiguration {
 
     @Bean
     CommandSender grpcBranchCommandSender(
-            ObjectProvider<GrpcChannelFactory> channels, PlainTextWarning warning, Environment environment) {
+            ObjectProvider<GrpcChannelFactory> channels,
+            PlainTextWarning warning,
+            ObjectProvider<SslBundles> bundles,
+            Environment environment) {
         Set<String> names = Binder.get(environment)
                 .bind("spring.grpc.client.channel", Bindable.mapOf(String.class, Object.class))
                 .orElseGet(Map::of)
                 .keySet();
-        return new GrpcCommandSender(names, name -> CommandChannel.create(channels.getObject(), name)
-                .with(new PlainTextDetector(name, warning)));
+        GrpcCommandSender sender =
+                new GrpcCommandSender(names, name -> CommandChannel.create(channels.getObject(), name)
+                        .with(new PlainTextDetector(name, warning)));
+        for (String name : names) {
+            String bundle = Binder.get(environment)
+                    .bind(
+                            ConfigurationPropertyName.adapt("spring.grpc.client.channel." + name + ".ssl.bundle", '.'),
+                            Bindable.of(String.class))
+                    .orElse(null);
+            ReloadingSslBundle.find(bundles.getIfUnique(), bundle)
+                    .ifPresent(found -> found.onUpdate(updated -> {
+                        sender.replaceChannel(name);
+                        logger.warn(
+                                ("SSL bundle '%s' was updated. Phase-two commands use it, but the application's existing gRPC channels"
+                                                + " to '%s' keep the former certificates. Create those channels again, or restart the application before"
+                                                + " the certificates expire.")
+                                        .formatted(bundle, name));
+                    }));
+        }
+        return sender;
     }
 
     /** Only beside the application's own services: a service bean makes Spring Boot start a gRPC server. */

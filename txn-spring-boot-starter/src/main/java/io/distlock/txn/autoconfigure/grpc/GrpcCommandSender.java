@@ -32,6 +32,11 @@ final class GrpcCommandSender implements CommandSender {
         this.factory = factory;
     }
 
+    /** Makes later commands use a new channel. The former one completes its commands, and disconnects after its idle timeout. */
+    void replaceChannel(String service) {
+        channels.remove(service);
+    }
+
     @Override
     public boolean reaches(String service) {
         return names.contains(service);

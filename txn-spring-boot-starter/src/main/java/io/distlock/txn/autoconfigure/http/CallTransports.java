@@ -64,7 +64,10 @@ public final class CallTransports<T> {
         TransportSettings overrides = new TransportSettings(
                 target.configuredConnectTimeout(),
                 target.readTimeout(),
-                clients.get().sslBundle(target).orElse(null));
+                clients.get()
+                        .sslBundle(target)
+                        .or(() -> clients.get().renewed(settings.sslBundle()))
+                        .orElse(null));
         TransportSettings fallbacks = new TransportSettings(target.connectTimeout(), defaultReadTimeout, null);
         return built.computeIfAbsent(overrides.orElse(settings).orElse(fallbacks), this::build);
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.spring.ReloadingSslBundle;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.net.Proxy;
@@ -31,9 +32,10 @@ public final class TargetClients implements AutoCloseable {
 
     private final Supplier<@Nullable SslBundles> bundles;
     private final @Nullable String bundleOfClients;
+    private final Optional<ReloadingSslBundle> sharedBundle;
     private final StrictMode warnings = new StrictMode(false);
-    private final Map<String, BlockingClient> blockingClients = new ConcurrentHashMap<>();
-    private final Map<String, BlockingClient> proxiedClients = new ConcurrentHashMap<>();
+    private final Map<String, Connections> blockingClients = new ConcurrentHashMap<>();
+    private final Map<String, Connections> proxiedClients = new ConcurrentHashMap<>();
     private final ExecutorService waiters = Executors.newCachedThreadPool(daemons()); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
 
@@ -45,6 +47,8 @@ public final class TargetClients implements AutoCloseable {
     TargetClients(Supplier<@Nullable SslBundles> bundles, @Nullable String bundleOfClients) {
         this.bundles = bundles;
         this.bundleOfClients = bundleOfClients;
+        this.sharedBundle =
+                Optional.ofNullable(bundleOfClients).flatMap(name -> ReloadingSslBundle.find(bundles.get(), name));
     }
 
     /** Returns a client that starts no thread for each asynchronous response. */
@@ -59,7 +63,7 @@ public final class TargetClients implements AutoCloseable {
 
     /** Connections to a service, for threads that wait for the response. */
     public BlockingClient blocking(HttpTarget target) {
-        return blockingClients.computeIfAbsent(target.name(), name -> new BlockingClient(builder(target)));
+        return client(blockingClients, target, HttpClient.Builder.NO_PROXY);
     }
 
     /** Connections through the JVM's default proxy, if it applies to the address. */
@@ -68,8 +72,7 @@ public final class TargetClients implements AutoCloseable {
         if (selector == null || selector.select(address).stream().noneMatch(proxy -> proxy.type() == Proxy.Type.HTTP)) {
             return Optional.empty();
         }
-        return Optional.of(proxiedClients.computeIfAbsent(
-                target.name(), name -> new BlockingClient(builder(target).proxy(selector))));
+        return Optional.of(client(proxiedClients, target, selector));
     }
 
     /** The call that this thread is about to send; null if what it sends belongs to no transaction. */
@@ -101,12 +104,12 @@ public final class TargetClients implements AutoCloseable {
     @Override
     public void close() throws Exception {
         waiters.shutdownNow();
-        for (BlockingClient client : blockingClients.values()) {
-            client.close();
+        for (Connections connections : blockingClients.values()) {
+            connections.client().close();
         }
         blockingClients.clear();
-        for (BlockingClient client : proxiedClients.values()) {
-            client.close();
+        for (Connections connections : proxiedClients.values()) {
+            connections.client().close();
         }
         proxiedClients.clear();
     }
@@ -117,20 +120,44 @@ public final class TargetClients implements AutoCloseable {
         return factory;
     }
 
-    private HttpClient.Builder builder(HttpTarget target) {
+    /**
+     * Replaces a client whose bundle or proxy is outdated. Closing it could fail a command that is about to use it. Instead, the JDK ends
+     * its thread and connections once it is unreachable and its requests have completed.
+     */
+    private BlockingClient client(Map<String, Connections> clients, HttpTarget target, ProxySelector proxy) {
+        Connections known = clients.get(target.name());
+        if (known != null && known.match(bundleOfCommands(target), proxy)) {
+            return known.client();
+        }
+        return clients.compute(target.name(), (name, former) -> {
+                    Optional<SslBundle> bundle = bundleOfCommands(target);
+                    return former != null && former.match(bundle, proxy)
+                            ? former
+                            : new Connections(bundle, proxy, new BlockingClient(builder(target, bundle, proxy)));
+                })
+                .client();
+    }
+
+    private Optional<SslBundle> bundleOfCommands(HttpTarget target) {
+        return sslBundle(target).or(() -> Optional.ofNullable(bundleOfClients)
+                .map(bundle -> sslBundles(target, bundle).getBundle(bundle)));
+    }
+
+    private static HttpClient.Builder builder(HttpTarget target, Optional<SslBundle> sslBundle, ProxySelector proxy) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .proxy(HttpClient.Builder.NO_PROXY)
+                .proxy(proxy)
                 .connectTimeout(target.connectTimeout());
-        sslBundle(target)
-                .or(() -> Optional.ofNullable(bundleOfClients)
-                        .map(bundle -> sslBundles(target, bundle).getBundle(bundle)))
-                .ifPresent(bundle -> builder.sslContext(bundle.createSslContext())
-                        .sslParameters(new SSLParameters(
-                                bundle.getOptions().getCiphers(),
-                                bundle.getOptions().getEnabledProtocols())));
+        sslBundle.ifPresent(bundle -> builder.sslContext(bundle.createSslContext())
+                .sslParameters(new SSLParameters(
+                        bundle.getOptions().getCiphers(), bundle.getOptions().getEnabledProtocols())));
         return builder;
+    }
+
+    /** The current version of a client's bundle if that is the one of all clients, so that calls follow it as commands do. */
+    Optional<SslBundle> renewed(@Nullable SslBundle ofClient) {
+        return sharedBundle.filter(shared -> shared.initial().equals(ofClient)).map(ReloadingSslBundle::current);
     }
 
     /** Fails the start if a service names connections that nobody has described. */
@@ -166,5 +193,12 @@ public final class TargetClients implements AutoCloseable {
                 "distlock.txn.http.targets.%s.ssl-bundle is '%s', and there is no such SSL bundle"
                         .formatted(target.name(), bundle),
                 "Define it under spring.ssl.bundle, or correct the name.");
+    }
+
+    private record Connections(Optional<SslBundle> bundle, ProxySelector proxy, BlockingClient client) {
+
+        boolean match(Optional<SslBundle> currentBundle, ProxySelector currentProxy) {
+            return bundle.equals(currentBundle) && proxy.equals(currentProxy);
+        }
     }
 }

@@ -20,6 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslStoreBundle;
 
 /** Commands to a service that accepts no direct connection, in a JVM with a default proxy. */
 class CommandProxyTests {
@@ -75,6 +78,35 @@ class CommandProxyTests {
         lookups.set(0);
         assertThat(orders.send("stock", COMMIT).outcomes()).containsExactly("committed");
         assertThat(lookups).as("no second instance is looked up").hasValue(1);
+    }
+
+    @Test
+    void commandsFollowANewDefaultProxy() throws Exception {
+        ProxySelector working = ProxySelector.getDefault();
+        ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) unreachable.getLocalSocketAddress()));
+        assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> orders.send("stock", COMMIT));
+
+        ProxySelector.setDefault(working);
+
+        assertThat(orders.send("stock", COMMIT).outcomes()).containsExactly("committed");
+    }
+
+    @Test
+    void proxiedClientIsReplacedOnlyWithItsBundle() throws Exception {
+        DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("own", SslBundle.of(SslStoreBundle.NONE));
+        URI url = URI.create("https://127.0.0.1:" + unreachable.getLocalPort());
+        HttpTarget target =
+                new HttpTarget("stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.of("own"), false);
+        TargetClients secure = new TargetClients(() -> bundles);
+        try (BlockingClient former = secure.proxied(target, url).orElseThrow()) {
+            assertThat(secure.proxied(target, url)).containsSame(former);
+
+            bundles.updateBundle("own", SslBundle.of(SslStoreBundle.NONE));
+
+            assertThat(secure.proxied(target, url)).get().isNotSameAs(former);
+        } finally {
+            secure.close();
+        }
     }
 
     @Test

@@ -40,6 +40,8 @@ import org.springframework.boot.http.client.reactive.JdkClientHttpConnectorBuild
 import org.springframework.boot.restclient.autoconfigure.RestClientSsl;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.jks.JksSslStoreBundle;
 import org.springframework.boot.ssl.jks.JksSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -187,6 +189,41 @@ class ClientSettingsTests {
                         .extracting(Received::tlsProtocol)
                         .containsOnly("TLSv1.2");
             });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REST_CLIENT, spring.http.clients.ssl.bundle",
+        "WEB_CLIENT, spring.http.clients.ssl.bundle",
+        "REST_CLIENT, distlock.txn.http.targets.stock.ssl-bundle"
+    })
+    void renewedBundleAppliesToCallsAndCommands(Client client, String property) throws Exception {
+        try (StubServer secure = secureServer()) {
+            withBundle(calling(secure))
+                    .withPropertyValues(
+                            property + "=own",
+                            "spring.ssl.bundle.jks.renewed.truststore.location=" + keyStore.toUri(),
+                            "spring.ssl.bundle.jks.renewed.truststore.password=" + Certificates.PASSWORD,
+                            "spring.ssl.bundle.jks.renewed.options.enabled-protocols=TLSv1.3")
+                    .run(context -> {
+                        Runnable call = client.post(context, secure.url() + "/take");
+                        inTransaction(context, call);
+                        await().atMost(TestTimeout.LIMIT)
+                                .until(() -> !secure.requests("/txn").isEmpty());
+
+                        context.getBean(SslBundleRegistry.class)
+                                .updateBundle(
+                                        "own", context.getBean(SslBundles.class).getBundle("renewed"));
+                        inTransaction(context, call);
+
+                        assertThat(secure.requests("/take"))
+                                .extracting(Received::tlsProtocol)
+                                .containsExactly("TLSv1.2", "TLSv1.3");
+                        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(secure.requests("/txn"))
+                                .extracting(Received::tlsProtocol)
+                                .contains("TLSv1.3"));
+                    });
         }
     }
 
