@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MySqlNode implements DatabaseNode {
 
     private static final String HOST = "127.0.0.1";
-    private static final String USER = "distlock";
+    static final String USER = "distlock";
     private static final String DATABASE = "test";
     private static final String SESSIONS = "information_schema.processlist WHERE user = '" + USER + "'";
     private static final Duration START_LIMIT = Duration.ofSeconds(120);

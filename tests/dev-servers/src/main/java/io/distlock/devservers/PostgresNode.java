@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * One real PostgreSQL 18 on a free port of 127.0.0.1, ready for two-phase commit ({@code max_prepared_transactions} is 50).
@@ -50,10 +51,27 @@ public final class PostgresNode implements PostgresServer, DatabaseNode {
      * @throws DevServerException if it does not start
      */
     public static PostgresNode start(Map<String, String> settings) {
+        return start(settings, home -> {});
+    }
+
+    /** Starts a standby with a copy of the data of a stopped server. */
+    static PostgresNode startStandbyOf(PostgresNode primary, Map<String, String> settings) {
+        return start(settings, home -> {
+            home.copy(primary.directory().resolve("data"), "data");
+            try {
+                Files.createFile(home.path().resolve("data/standby.signal"));
+            } catch (IOException e) {
+                throw new DevServerException("Cannot prepare " + home.path(), e);
+            }
+        });
+    }
+
+    private static PostgresNode start(Map<String, String> settings, Consumer<ServerHome> prepare) {
         DevServerException last = new DevServerException("not tried");
         for (int attempt = 1; attempt <= FreePorts.ATTEMPTS_MAX; attempt++) {
             ServerHome home = ServerHome.create("postgres");
             try {
+                prepare.accept(home);
                 return new PostgresNode(home, FreePorts.next(), settings);
             } catch (IOException | IllegalStateException e) {
                 last = new DevServerException("PostgreSQL did not start", e);
@@ -118,6 +136,27 @@ public final class PostgresNode implements PostgresServer, DatabaseNode {
                 home.close();
             }
         }
+    }
+
+    /** Ends the server without a checkpoint, and without waiting for a standby. May be repeated. */
+    void crash() {
+        Path pidFile = home.path().resolve("data/postmaster.pid");
+        if (!Files.exists(pidFile)) {
+            return;
+        }
+        try {
+            new ProcessBuilder(
+                            "sh",
+                            "-c",
+                            "kill -QUIT "
+                                    + Long.parseLong(Files.readAllLines(pidFile).get(0)))
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException e) {
+            throw new DevServerException("Cannot end PostgreSQL", e);
+        }
+        Await.until("PostgreSQL has ended", START_LIMIT, () -> !Files.exists(pidFile));
     }
 
     Path directory() {

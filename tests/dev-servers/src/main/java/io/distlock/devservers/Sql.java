@@ -4,6 +4,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
 import javax.sql.DataSource;
 
 /** Single statements for the servers themselves. Stateless. */
@@ -47,6 +49,22 @@ final class Sql {
                 rows++;
             }
             return rows;
+        } catch (SQLException e) {
+            throw failed(sql, e);
+        }
+    }
+
+    /** Returns the first row by column name. */
+    static Map<String, String> row(DataSource database, String sql) {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            Map<String, String> values = new HashMap<>();
+            for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                values.put(row.getMetaData().getColumnLabel(column), String.valueOf(row.getString(column)));
+            }
+            return values;
         } catch (SQLException e) {
             throw failed(sql, e);
         }

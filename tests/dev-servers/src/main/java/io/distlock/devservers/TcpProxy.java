@@ -39,7 +39,7 @@ public final class TcpProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS_MAX = 5_000;
     private static final Duration BIND_LIMIT = Duration.ofSeconds(30);
 
-    private final InetSocketAddress target;
+    private volatile InetSocketAddress target;
     private final int port;
     private final ProxyFaults faults = new ProxyFaults();
     private final Set<ProxyConnection> connections = ConcurrentHashMap.newKeySet();
@@ -107,6 +107,11 @@ public final class TcpProxy implements AutoCloseable {
     /** Holds every piece in each direction for {@code delay}, one after the other; zero ends it. */
     public void delay(Duration delay) {
         faults.delay(delay);
+    }
+
+    /** Sends new connections to another server. */
+    public void redirect(String host, int serverPort) {
+        target = new InetSocketAddress(host, serverPort);
     }
 
     /** Resets all connections; what was held back is lost. New ones are accepted. */
