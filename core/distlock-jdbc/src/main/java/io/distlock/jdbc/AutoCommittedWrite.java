@@ -3,6 +3,7 @@ package io.distlock.jdbc;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,13 @@ public final class AutoCommittedWrite {
         }
     }
 
-    private static void requireConfirmed(PreparedStatement statement, long startNanos) throws SQLException {
+    /**
+     * Checks a statement that has just committed.
+     *
+     * @param startNanos when it was sent, by {@link System#nanoTime}
+     * @throws SQLException with SQLSTATE 40003 if it may have been cancelled
+     */
+    public static void requireConfirmed(Statement statement, long startNanos) throws SQLException {
         long timeoutNanos = TimeUnit.SECONDS.toNanos(statement.getQueryTimeout());
         // The server can suppress its warning, so the driver's own cancellation is detected by the time.
         if (timeoutNanos > 0 && System.nanoTime() - startNanos >= timeoutNanos) {

@@ -133,6 +133,8 @@ final class ActionRunner {
             afterPause(commit.attempt(), () -> commit(commit.branch(), commit.attempt()));
         } else if (action instanceof Action.Rollback rollback) {
             afterPause(rollback.attempt(), () -> rollback(rollback.branch(), rollback.attempt()));
+        } else if (action instanceof Action.RollbackLater rollback) {
+            setup.calls().rollbackLater(rollback.branch());
         } else if (action instanceof Action.Note note) {
             note(note, 1);
         } else if (action instanceof Action.Collect) {

@@ -39,6 +39,9 @@ public interface BranchCalls {
         return rollback(branch);
     }
 
+    /** Rolls a branch back when its participant is available again, unless it is left to recovery, as by default. Does not block. */
+    default void rollbackLater(BranchId branch) {}
+
     /** See {@link io.distlock.txn.spi.TransactionParticipant#obey}. */
     default CompletionStage<Void> obey(BranchId branch, Decision decision) {
         return decision == Decision.COMMIT ? commit(branch) : rollback(branch);

@@ -92,6 +92,9 @@ final class CoordinatorProtocol {
         /** Tell a branch to roll back. */
         record Rollback(BranchId branch, int attempt) implements Action {}
 
+        /** Tell a branch to roll back once its participant is available, without waiting for that. */
+        record RollbackLater(BranchId branch) implements Action {}
+
         /** Keep a branch that ended on its own in the log. */
         record Note(Heuristic heuristic, Decision decision, List<BranchId> listed) implements Action {}
 
@@ -133,7 +136,6 @@ final class CoordinatorProtocol {
         private Progress progress = Progress.OPEN;
         private boolean unanswered; // a call to a service that has not returned a vote
         private int attempts;
-        private int backgroundRetries;
         private @Nullable Throwable lastFailure;
 
         private Branch(BranchId id, boolean onePhase) {
@@ -555,7 +557,7 @@ final class CoordinatorProtocol {
     List<Action> unacknowledged(BranchId branch, Throwable failure) {
         Branch of = branch(branch);
         if (!isAwaited(of)) {
-            return retryInBackground(of);
+            return of.progress == Progress.LEFT_ALONE ? List.of(new Action.RollbackLater(branch)) : List.of();
         }
         of.lastFailure = failure;
         of.attempts++;
@@ -565,20 +567,10 @@ final class CoordinatorProtocol {
         if (of.attempts <= rollbackAttemptsMax) {
             return List.of(new Action.Rollback(branch, of.attempts));
         }
-        of.backgroundRetries = of.progress == Progress.PREPARED ? 2 * rollbackAttemptsMax : 0;
         of.progress = Progress.LEFT_ALONE;
-        List<Action> actions = new ArrayList<>(retryInBackground(of));
+        List<Action> actions = new ArrayList<>(List.of(new Action.RollbackLater(branch)));
         actions.addAll(finishIfDone());
         return actions;
-    }
-
-    /** A restarted service has forgotten the deadline of its XA branch, and would keep the row locks for recovery's whole patience. */
-    private List<Action> retryInBackground(Branch branch) {
-        if (branch.backgroundRetries == 0) {
-            return List.of();
-        }
-        branch.backgroundRetries--;
-        return List.of(new Action.Rollback(branch.id, ++branch.attempts));
     }
 
     List<Action> endedOnItsOwn(Heuristic heuristic) {

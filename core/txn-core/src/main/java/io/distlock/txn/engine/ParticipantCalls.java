@@ -53,6 +53,7 @@ public final class ParticipantCalls implements BranchCalls {
     private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>();
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
     private final Map<String, BackgroundRollbacks> backgroundRollbacks = new ConcurrentHashMap<>();
+    private final Map<String, RemainingRollbacks> remainingRollbacks = new ConcurrentHashMap<>();
     private final ReverseRollbacks reverseRollbacks = new ReverseRollbacks(this::rollbackNow);
     private final StoreLimits stores;
     private final ScheduledExecutorService timer;
@@ -174,6 +175,15 @@ public final class ParticipantCalls implements BranchCalls {
                         branch.participant(),
                         participant -> new BackgroundRollbacks(this::rollback, timer, timeout, System::nanoTime))
                 .request(branch);
+    }
+
+    @Override
+    public void rollbackLater(BranchId branch) {
+        remainingRollbacks
+                .computeIfAbsent(
+                        branch.participant(),
+                        participant -> new RemainingRollbacks(this::rollback, timer, System::nanoTime))
+                .add(branch);
     }
 
     private boolean needsReverseOrder(BranchId branch) {

@@ -328,12 +328,20 @@ public final class SubordinateTransaction implements AdoptingTransaction {
                 }
             });
         }
-        CompletionStage<Void> background = all(inBackground, calls::rollbackInBackground);
-        return all(awaited, calls::rollback).thenApply(done -> {
+        CompletionStage<Void> background = all(inBackground, of -> laterIfFailed(of, calls.rollbackInBackground(of)));
+        return all(awaited, of -> laterIfFailed(of, calls.rollback(of))).thenApply(done -> {
             Outcome outcome = new Outcome.RolledBack(id(), rollbackCause());
             settled = outcome;
             background.thenRun(() -> completed.complete(outcome));
             return List.of(new VotedBranch(branch, Vote.ROLLBACK));
+        });
+    }
+
+    private CompletionStage<Void> laterIfFailed(BranchId of, CompletionStage<Void> rollback) {
+        return rollback.whenComplete((done, failure) -> {
+            if (failure != null) {
+                calls.rollbackLater(of);
+            }
         });
     }
 

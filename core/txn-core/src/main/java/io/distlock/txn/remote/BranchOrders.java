@@ -3,6 +3,7 @@ package io.distlock.txn.remote;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.ReplicaException;
 import io.distlock.txn.engine.StoreCheck;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
@@ -101,7 +102,7 @@ final class BranchOrders {
             return BranchOutcome.UNKNOWN;
         }
         BranchOutcome visible = found ? outcome(done.results(), unknown) : BranchOutcome.COMMITTED;
-        return visible == BranchOutcome.COMMITTED ? acknowledge(command, found) : visible;
+        return visible == BranchOutcome.COMMITTED ? acknowledge(command, found, done) : visible;
     }
 
     /** A store check does not identify the delivery that commits. It therefore only waits for that delivery's command, or for recovery. */
@@ -109,15 +110,21 @@ final class BranchOrders {
         return below(command, call, branches -> all(branches, calls::status)).thenApply(done -> {
             boolean prepared = done.results().contains(BranchStatus.PREPARED)
                     || done.found().others().containsValue(BranchStatus.PREPARED);
-            return prepared ? BranchOutcome.UNFINISHED : acknowledge(command, false);
+            if (prepared) {
+                return BranchOutcome.UNFINISHED;
+            }
+            // This instance may have voted for another delivery than the one that is prepared behind the replica.
+            return done.replicas().isEmpty()
+                    ? acknowledge(command, false, done)
+                    : evidence.outcome(command, false, done.replicas());
         });
     }
 
     /** Returns the response to a COMMIT for which nothing is left to do in the stores of this instance. */
-    private BranchOutcome acknowledge(BranchCommand command, boolean found) {
+    private BranchOutcome acknowledge(BranchCommand command, boolean found, Visit<?> done) {
         return incomingCalls.hasVoted(command.transaction(), command.branch())
                 ? BranchOutcome.COMMITTED
-                : evidence.outcome(command, found);
+                : evidence.outcome(command, found, done.replicas());
     }
 
     private CompletionStage<HeuristicOutcome> commit(BranchId branch) {
@@ -149,7 +156,7 @@ final class BranchOrders {
         BranchOutcome visible = outcome(done.results(), ofUnknownParticipants(command, done.found()));
         boolean seesAllStores = incomingCalls.hasVoted(command.transaction(), command.branch())
                 || BranchNumber.storesIn(command.branch())
-                        .map(fingerprint -> Stores.of(calls).include(fingerprint))
+                        .map(fingerprint -> Stores.of(calls, done.replicas()).include(fingerprint))
                         .orElse(true);
         return visible == BranchOutcome.ROLLED_BACK && !seesAllStores ? BranchOutcome.UNFINISHED : visible;
     }
@@ -212,8 +219,13 @@ final class BranchOrders {
         });
     }
 
-    /** @param found its {@code others} are the branches that no participant of this instance can end */
-    private record Visit<R>(BranchesBelow found, List<R> results) {}
+    /**
+     * What a command has found and done.
+     *
+     * @param found its {@code others} are the branches that no participant of this instance can end
+     * @param replicas by participant, the identities of the stores that led to a replica and were therefore not read
+     */
+    private record Visit<R>(BranchesBelow found, List<R> results, Map<String, String> replicas) {}
 
     /**
      * Reads each store once, and acts on its branches without waiting for the other stores. Reading the TCC table needs a pooled connection,
@@ -228,11 +240,25 @@ final class BranchOrders {
                 ? participant -> calls.belowUnlessSlow(participant, command.transaction(), branch)
                 : participant -> calls.below(participant, command.transaction(), branch);
         return all(List.copyOf(byStore.values()), group -> read.apply(group.get(0))
-                        .thenCompose(stored -> {
+                        .<CompletionStage<Visit<R>>>handle((stored, failure) -> {
+                            if (failure != null) {
+                                return skipReplica(group.get(0), failure);
+                            }
                             BranchesBelow found = withBranchesOf(group, stored);
-                            return action.apply(found.branches()).thenApply(results -> new Visit<>(found, results));
-                        }))
+                            return action.apply(found.branches())
+                                    .thenApply(results -> new Visit<>(found, results, Map.of()));
+                        })
+                        .thenCompose(visit -> visit))
                 .thenApply(BranchOrders::merge);
+    }
+
+    /** One of several stores can be meant for a replica. {@link CommitEvidence} compares that with the vote. */
+    private <R> CompletionStage<Visit<R>> skipReplica(String participant, Throwable failure) {
+        return cause(failure) instanceof ReplicaException replica
+                        && Stores.of(calls).areSeveral()
+                ? CompletableFuture.completedFuture(new Visit<>(
+                        new BranchesBelow(List.of(), false), List.of(), Map.of(participant, replica.storeIdentity())))
+                : CompletableFuture.failedFuture(failure);
     }
 
     private static BranchesBelow withBranchesOf(List<String> participants, BranchesBelow stored) {
@@ -247,7 +273,9 @@ final class BranchOrders {
         List<BranchId> known = new ArrayList<>();
         Map<BranchId, BranchStatus> unknown = new LinkedHashMap<>();
         List<R> results = new ArrayList<>();
+        Map<String, String> replicas = new LinkedHashMap<>();
         for (Visit<R> visit : visits) {
+            replicas.putAll(visit.replicas());
             known.addAll(visit.found().branches());
             unknown.putAll(visit.found().others());
             results.addAll(visit.results());
@@ -256,7 +284,7 @@ final class BranchOrders {
         Set<String> numbers = known.stream().map(BranchId::branch).collect(Collectors.toSet());
         unknown.keySet().removeIf(branch -> numbers.contains(branch.branch()));
         boolean remembersEnded = visits.stream().allMatch(visit -> visit.found().remembersEnded());
-        return new Visit<>(new BranchesBelow(known, remembersEnded, unknown), results);
+        return new Visit<>(new BranchesBelow(known, remembersEnded, unknown), results, replicas);
     }
 
     /**

@@ -44,16 +44,22 @@ final class CommitEvidence {
      * Returns the response to a COMMIT after which none of the delivery's branches is prepared in this instance's stores.
      *
      * @param foundNow whether any of them was found there
+     * @param replicas by participant, the identities of the stores that led to a replica
      */
-    BranchOutcome outcome(BranchCommand commit, boolean foundNow) {
+    BranchOutcome outcome(BranchCommand commit, boolean foundNow, Map<String, String> replicas) {
         Optional<String> fingerprint = BranchNumber.storesIn(commit.branch());
-        if (fingerprint.isEmpty()) { // the delivery has one store, or a store check names its stores
-            return wasFound(commit, foundNow) || waitFor(commit).hasLasted(RECOVERY_WAIT)
-                    ? BranchOutcome.COMMITTED
-                    : BranchOutcome.UNFINISHED;
+        if (fingerprint.isPresent()) {
+            Stores stores = Stores.of(calls, replicas);
+            return stores.include(fingerprint.get()) ? BranchOutcome.COMMITTED : withoutItsStores(commit, stores);
         }
-        Stores stores = Stores.of(calls);
-        return stores.include(fingerprint.get()) ? BranchOutcome.COMMITTED : withoutItsStores(commit, stores);
+        // The delivery has one store, or a store check names its stores.
+        if (wasFound(commit, foundNow)) {
+            return BranchOutcome.COMMITTED;
+        }
+        if (!replicas.isEmpty()) { // no instance may be able to recover the branch, however long this one waits
+            return withoutItsStores(commit, Stores.of(calls, replicas));
+        }
+        return waitFor(commit).hasLasted(RECOVERY_WAIT) ? BranchOutcome.COMMITTED : BranchOutcome.UNFINISHED;
     }
 
     private BranchOutcome withoutItsStores(BranchCommand commit, Stores stores) {
@@ -61,7 +67,8 @@ final class CommitEvidence {
         if (wait.hasLasted(RECOVERY_WAIT) && wait.reported.compareAndSet(false, true)) {
             log.warn(
                     "Cannot confirm the commit of branch {}/{}: the instance that prepared it had a data source or participant that this"
-                            + " instance lacks (it has {}). Start an instance with the former configuration. Until then, the initiator keeps the decision",
+                            + " instance lacks (it has {}). Start an instance with the former configuration, or connect this one to the"
+                            + " primary. Until then, the initiator keeps the decision",
                     commit.transaction(),
                     commit.branch(),
                     stores);

@@ -17,6 +17,7 @@ public final class RemoteBranch {
     private final CallContext context;
     private final RemoteKeys keys;
     private final IncomingCalls incomingCalls;
+    private final VoteCheck voteCheck;
     private final LongSupplier nanoTime;
 
     RemoteBranch(
@@ -24,11 +25,13 @@ public final class RemoteBranch {
             CallContext context,
             RemoteKeys keys,
             IncomingCalls incomingCalls,
+            VoteCheck voteCheck,
             LongSupplier nanoTime) {
         this.transaction = transaction;
         this.context = context;
         this.keys = keys;
         this.incomingCalls = incomingCalls;
+        this.voteCheck = voteCheck;
         this.nanoTime = nanoTime;
     }
 
@@ -82,12 +85,15 @@ public final class RemoteBranch {
      * @return value of the header {@link RemoteHeaders#ANSWER}
      */
     public CompletionStage<String> finish() {
-        return transaction.finish().thenApply(votes -> {
-            incomingCalls.end(
-                    transaction,
-                    nanoTime.getAsLong() + transaction.remaining().toNanos(),
-                    votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
-            return new CallAnswer(context.nonce(), votes).write(keys);
-        });
+        return transaction
+                .finish()
+                .thenCompose(votes -> voteCheck.confirm(transaction, votes))
+                .thenApply(votes -> {
+                    incomingCalls.end(
+                            transaction,
+                            nanoTime.getAsLong() + transaction.remaining().toNanos(),
+                            votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
+                    return new CallAnswer(context.nonce(), votes).write(keys);
+                });
     }
 }

@@ -134,21 +134,22 @@ public final class RemoteBranches {
             return new JoinResult.Refused(Refusal.of(Reason.DEADLINE_PASSED, transaction));
         }
         String delivery = context.branch() + "." + runtime.delivery();
+        Stores stores = Stores.of(calls);
         SubordinateTransaction work = new SubordinateTransaction(
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(options.service())),
-                withStores(context, delivery),
+                withStores(context, delivery, stores),
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());
         if (!incomingCalls.begin(work, context.branch(), now)) {
             return new JoinResult.Refused(Refusal.of(Reason.ROLLED_BACK, transaction, context.branch()));
         }
-        return new JoinResult.Joined(new RemoteBranch(work, context, keys, incomingCalls, runtime.nanoTime()));
+        return new JoinResult.Joined(
+                new RemoteBranch(work, context, keys, incomingCalls, new VoteCheck(stores, calls), runtime.nanoTime()));
     }
 
     /** Returns the number that names the stores of this instance, or the delivery if none does. */
-    private String withStores(CallContext context, String delivery) {
-        Stores stores = Stores.of(calls);
+    private static String withStores(CallContext context, String delivery, Stores stores) {
         if (!stores.areSeveral() || !context.hasRoomForStores()) {
             return delivery;
         }

@@ -1,6 +1,7 @@
 package io.distlock.txn.remote;
 
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.ReplicaException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -8,12 +9,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
  * The stores in which this instance prepares branches. Their fingerprint is the sum of a hash per store, so an instance with additional stores
- * can recognize it by subtraction. Instances of different releases must compute the same fingerprint. Immutable.
+ * can recognize it by subtraction. It omits replicas, so that a vote is still recognized after their promotion. Instances of different releases
+ * must recognize each other's fingerprints. Immutable.
  */
 final class Stores {
 
@@ -24,22 +27,38 @@ final class Stores {
     private static final long FINGERPRINTS = 10_000_000;
 
     private final List<String> identities;
+    private final Set<String> replicaParticipants;
 
     Stores(List<String> identities) {
+        this(identities, Set.of());
+    }
+
+    private Stores(List<String> identities, Set<String> replicaParticipants) {
         this.identities = List.copyOf(identities);
+        this.replicaParticipants = Set.copyOf(replicaParticipants);
     }
 
     static Stores of(BranchCalls calls) {
+        return of(calls, Map.of());
+    }
+
+    /** @param observed by participant, identities that a command has seen and that may have changed since */
+    static Stores of(BranchCalls calls, Map<String, String> observed) {
         Set<Object> seen = new HashSet<>();
         List<String> identities = new ArrayList<>();
+        Set<String> replicaParticipants = new HashSet<>();
         int anonymous = 0;
         for (String participant : calls.participants()) {
             if (!RemoteParticipant.isService(participant) && seen.add(calls.branchStore(participant))) {
-                String identity = calls.storeIdentity(participant).orElse(null);
+                String identity = observed.getOrDefault(
+                        participant, calls.storeIdentity(participant).orElse(null));
                 identities.add(identity != null ? identity : "#" + ++anonymous);
+                if (identity != null && isReplica(identity)) {
+                    replicaParticipants.add(participant);
+                }
             }
         }
-        return new Stores(identities);
+        return new Stores(identities, replicaParticipants);
     }
 
     boolean areSeveral() {
@@ -48,12 +67,33 @@ final class Stores {
 
     /** Returns seven digits. */
     String fingerprint() {
-        return digits(identities.stream().mapToLong(Stores::hash).sum());
+        return digits(LongStream.of(hashesOfPrimaries()).sum());
+    }
+
+    /** Whether the fingerprint omits the store of a participant as a replica, although it now leads to a primary. */
+    boolean omitPrimaryOf(String participant, BranchCalls calls) {
+        return replicaParticipants.contains(participant)
+                && calls.storeIdentity(participant).filter(Stores::isReplica).isEmpty();
     }
 
     /** Whether these include all the stores of an instance whose fingerprint starts with these digits. */
     boolean include(String fingerprint) {
-        long[] hashes = identities.stream().mapToLong(Stores::hash).toArray();
+        long[] all = identities.stream().mapToLong(Stores::hash).toArray(); // an earlier release names replicas too
+        return matches(fingerprint, hashesOfPrimaries()) || matches(fingerprint, all);
+    }
+
+    private long[] hashesOfPrimaries() {
+        return identities.stream()
+                .filter(identity -> !isReplica(identity))
+                .mapToLong(Stores::hash)
+                .toArray();
+    }
+
+    private static boolean isReplica(String identity) {
+        return identity.endsWith(ReplicaException.IDENTITY_SUFFIX);
+    }
+
+    private static boolean matches(String fingerprint, long[] hashes) {
         return matches(fingerprint, hashes, 0, LongStream.of(hashes).sum(), 0);
     }
 

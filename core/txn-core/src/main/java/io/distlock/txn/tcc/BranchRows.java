@@ -128,6 +128,16 @@ final class BranchRows {
                 : find(connection, branch);
     }
 
+    /**
+     * Makes the commit of this transaction wait until a synchronous standby has the state of a row. On PostgreSQL, a commit whose own wait
+     * was interrupted is visible without being replicated, and a row lock is a logged write.
+     */
+    void awaitStandby(Connection connection, BranchId branch) throws SQLException {
+        if (Isolation.platform(connection).equals("postgresql")) {
+            var unused = lockShared(connection, branch);
+        }
+    }
+
     /** Locks an existing row without waiting; false if another transaction has locked it, as with {@link #lockShared}. */
     boolean tryLock(Connection connection, BranchId branch) throws SQLException {
         return !Isolation.hasSharedLocks(connection)
@@ -269,22 +279,30 @@ final class BranchRows {
                 "Open branches of '%s' could not be read: %s".formatted(participant, e.getMessage()), e);
     }
 
-    /** Reads the rows of all participants below a branch, in any state. */
+    /** Reads the rows of all participants below a branch, in any state. One that has committed is durable when this transaction has. */
     BranchesBelow below(Connection connection, TransactionId transaction, String branch, String participant) {
         List<BranchId> own = new ArrayList<>();
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
+        BranchId committed = null;
         try (PreparedStatement select = prepare(connection, SELECT_BELOW)) {
             select.setString(1, transaction.toString());
             select.setString(2, branch + ".%");
             try (ResultSet row = select.executeQuery()) {
                 while (row.next()) {
                     BranchId found = new BranchId(transaction, row.getString(1), row.getString(2));
+                    BranchState state = BranchState.valueOf(row.getString(3));
+                    if (state.status() == BranchStatus.COMMITTED) {
+                        committed = found;
+                    }
                     if (found.participant().equals(participant)) {
                         own.add(found);
                     } else {
-                        others.put(found, outcome(BranchState.valueOf(row.getString(3))));
+                        others.put(found, outcome(state));
                     }
                 }
+            }
+            if (committed != null) {
+                awaitStandby(connection, committed);
             }
             if (others.values().stream().anyMatch(status -> status != BranchStatus.PREPARED)
                     && Isolation.readsUncommitted(connection)) {

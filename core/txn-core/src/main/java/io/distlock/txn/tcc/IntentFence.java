@@ -57,7 +57,7 @@ final class IntentFence implements BranchFence {
                 confirm.run(row.arguments());
                 end(branch, BranchState.TRIED, BranchState.CONFIRMED);
             }
-            case CONFIRMED, SENDING -> {}
+            case CONFIRMED, SENDING -> end(branch, BranchState.TRIED, BranchState.CONFIRMED);
             case INTENT -> throw RowSteps.notPrepared(branch);
             case CANCELLING, RECANCEL, CANCELLED, REFUSED -> throw RowSteps.rolledBack(branch);
         }
@@ -134,6 +134,8 @@ final class IntentFence implements BranchFence {
             Optional<BranchRow> row = rows.findForStep(connection, branch);
             if (row.isPresent() && row.get().state() == from) {
                 rows.move(connection, branch, from, to);
+            } else {
+                rows.awaitStandby(connection, branch);
             }
             return null;
         });

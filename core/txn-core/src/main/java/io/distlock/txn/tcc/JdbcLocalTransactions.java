@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.jdbc.SynchronousStandby;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -90,6 +91,7 @@ public final class JdbcLocalTransactions implements LocalTransactions {
     private static void commit(Connection connection) {
         try {
             connection.commit();
+            SynchronousStandby.requireConfirmed(connection);
         } catch (SQLException e) {
             throw new LocalTransactionException(
                     "A local transaction may or may not have committed: " + e.getMessage(), e);

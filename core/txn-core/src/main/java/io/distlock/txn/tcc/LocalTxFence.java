@@ -60,7 +60,7 @@ final class LocalTxFence implements BranchFence {
             BranchRow row = rows.findForStep(connection, branch).orElseThrow(() -> RowSteps.unknown(branch));
             switch (row.state()) {
                 case TRIED -> end(connection, branch, row, BranchState.CONFIRMED, confirm);
-                case CONFIRMED, SENDING -> {}
+                case CONFIRMED, SENDING -> rows.awaitStandby(connection, branch);
                 case INTENT -> throw RowSteps.notPrepared(branch);
                 case CANCELLING, RECANCEL, CANCELLED, REFUSED -> throw RowSteps.rolledBack(branch);
             }

@@ -109,6 +109,7 @@ public abstract class OutboxParticipant implements TransactionParticipant {
             if (row.state().status() != BranchStatus.COMMITTED) {
                 throw RowSteps.rolledBack(branch);
             }
+            rows.awaitStandby(connection, branch);
             return Optional.<Runnable>empty();
         });
         released.ifPresent(Runnable::run);

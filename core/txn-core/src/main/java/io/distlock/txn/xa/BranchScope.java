@@ -17,7 +17,7 @@ final class BranchScope {
     private BranchScope() {}
 
     static String of(Connection connection) throws SQLException {
-        if (!connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+        if (!isPostgres(connection)) {
             return String.valueOf(connection.getCatalog());
         }
         try (Statement statement = connection.createStatement();
@@ -33,12 +33,20 @@ final class BranchScope {
         }
     }
 
+    static boolean isPostgres(Connection connection) throws SQLException {
+        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+    }
+
     /** Whether the server is a read-only replica. It has the identity of its primary, but may not list what is prepared there. */
     static boolean isReplica(Connection connection) throws SQLException {
         return switch (connection.getMetaData().getDatabaseProductName()) {
             case "PostgreSQL" -> isTrue(connection, "SELECT pg_is_in_recovery()");
-            case "MySQL", "MariaDB" -> // as text, because newer versions of MariaDB have named values
-                isTrue(connection, "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only");
+            // As text, because newer versions of MariaDB have named values. The locking clause makes a proxy that
+            // splits reads from writes choose the server that also gets the XA statements.
+            case "MySQL", "MariaDB" ->
+                isTrue(
+                        connection,
+                        "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only FROM DUAL FOR UPDATE");
             default -> false;
         };
     }

@@ -19,9 +19,11 @@ import javax.transaction.xa.Xid;
  */
 final class PostgresListing extends DelegatingXaResource {
 
-    private static final String QUERY = "SELECT gid, (EXTRACT(EPOCH FROM clock_timestamp() - prepared) * 1000)::bigint"
-            + " FROM pg_prepared_xacts WHERE database = current_database()"
-            + " AND (gid LIKE '" + BranchXid.FORMAT_ID + "%' OR pg_has_role(current_user, owner, 'member'))";
+    /** One statement, because a pooler or proxy can send two to different servers. */
+    private static final String QUERY =
+            "SELECT gid, (EXTRACT(EPOCH FROM clock_timestamp() - prepared) * 1000)::bigint, replica"
+                    + " FROM pg_is_in_recovery() replica LEFT JOIN pg_prepared_xacts ON database = current_database()"
+                    + " AND (gid LIKE '" + BranchXid.FORMAT_ID + "%' OR pg_has_role(current_user, owner, 'member'))";
 
     private final Connection connection;
 
@@ -36,17 +38,25 @@ final class PostgresListing extends DelegatingXaResource {
     }
 
     static Xid[] list(Connection connection) throws XAException {
+        return read(connection).branches().toArray(Xid[]::new);
+    }
+
+    static XaListing read(Connection connection) throws XAException {
         List<Xid> listed = new ArrayList<>();
+        boolean isFromReplica = false;
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(QUERY)) {
             while (row.next()) {
-                parse(row.getString(1), Duration.ofMillis(Math.max(0, row.getLong(2))))
-                        .ifPresent(listed::add);
+                String name = row.getString(1);
+                if (name != null) {
+                    parse(name, Duration.ofMillis(Math.max(0, row.getLong(2)))).ifPresent(listed::add);
+                }
+                isFromReplica = row.getBoolean(3);
             }
         } catch (SQLException e) {
             throw (XAException) new XAException(XAException.XAER_RMERR).initCause(e);
         }
-        return listed.toArray(Xid[]::new);
+        return new XaListing(listed, isFromReplica);
     }
 
     /** Reads the driver's name of a branch, {@code format_base64_base64}. Empty for transactions that were prepared without XA. */

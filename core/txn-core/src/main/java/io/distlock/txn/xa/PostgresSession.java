@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.AutoCommittedWrite;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -66,10 +67,12 @@ final class PostgresSession {
         driver.cancelQuery();
     }
 
-    /** Executes a command without parameters and without an answer. */
+    /** Executes a command without parameters or results. Fails with an unknown outcome if its wait for a standby was cancelled. */
     void execute(String command) throws SQLException {
         try (BaseStatement statement = (BaseStatement) driver.createStatement()) {
+            long start = System.nanoTime();
             statement.executeWithFlags(command, COMMAND);
+            AutoCommittedWrite.requireConfirmed(statement, start);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.SqlFailure;
+import io.distlock.jdbc.SynchronousStandby;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -99,6 +100,7 @@ final class PostgresXaResource extends SqlXaResource {
         try {
             requireUnharmed();
             connection.commit();
+            SynchronousStandby.requireConfirmed(connection);
         } catch (SQLException e) {
             throw answer(SqlFailure.meansRollback(e) ? rolledBack(e) : XAException.XAER_RMFAIL, e);
         } finally {

@@ -49,6 +49,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     private final String name;
     private final XaOptions options;
     private final XaSessions sessions;
+    private final ReplicaRule replicas;
     private final XaScan scan;
     private final ForcedOutcomes forced;
     private final HeuristicMemory memory = new HeuristicMemory();
@@ -63,6 +64,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         this.name = name;
         this.options = options;
         this.sessions = new XaSessions(name, source, options, nanoTime);
+        this.replicas = new ReplicaRule(sessions);
         this.scan = new XaScan(name, nanoTime);
         this.forced = new ForcedOutcomes(name, sessions);
     }
@@ -88,7 +90,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
      * @throws Exception why the resource does not list them
      */
     public void probe() throws Exception {
-        sessions.call(XaScan::list);
+        var unused = sessions.list();
     }
 
     /** Returns the outcomes that operators have forced on its branches. */
@@ -158,6 +160,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         try {
             Vote vote = here.prepare(hold);
             isPrepared = vote == Vote.PREPARED;
+            if (isPrepared) {
+                replicas.prepared(branch);
+            }
             return vote;
         } finally {
             if (!isPrepared) {
@@ -270,14 +275,19 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         XaBranch here = live.get(branch);
         try {
             if (here == null || !here.commit()) {
-                sessions.call(branch, in(resource -> resource.commit(BranchXid.of(branch), false)));
+                complete(branch, resource -> resource.commit(BranchXid.of(branch), false));
             }
+            replicas.ended(branch);
             memory.committed(branch);
         } catch (XAException e) {
             judgeCommit(branch, isFirst, e);
         } finally {
             live.remove(branch); // what is left is done in another session
         }
+    }
+
+    private void complete(BranchId branch, Order order) throws Exception {
+        sessions.call(branch, replicas.wasPreparedOnReplica(branch), in(order));
     }
 
     private void judgeCommit(BranchId branch, boolean isFirst, XAException answer) throws Exception {
@@ -289,6 +299,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (isListed(branch)) {
                 throw error; // it is there after all: again
             }
+            sessions.awaitStandby();
             if (wasForcedToCommit(branch, error)) {
                 return;
             }
@@ -347,8 +358,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         XaBranch here = live.get(branch);
         try {
             if (here == null || !here.rollback()) {
-                sessions.call(branch, in(resource -> resource.rollback(BranchXid.of(branch))));
+                complete(branch, resource -> resource.rollback(BranchXid.of(branch)));
             }
+            replicas.ended(branch);
             memory.rolledBack(branch);
         } catch (XAException e) {
             judgeRollback(branch, isFirst, e);
@@ -430,7 +442,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         sessions.closeIdle();
         List<XaBranch> waiting =
                 live.values().stream().filter(XaBranch::isLeftWaiting).toList();
-        List<InDoubtBranch> listed = scan.inDoubt(sessions.call(XaScan::list));
+        List<InDoubtBranch> listed = scan.inDoubt(replicas.listForRecovery());
         Set<BranchId> present = listed.stream().map(InDoubtBranch::branch).collect(Collectors.toSet());
         waiting.stream().filter(branch -> !present.contains(branch.id())).forEach(this::finishedElsewhere);
         // those that were noted in the log by now, as ended on their own, need not be kept by the resource too
@@ -448,11 +460,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         Predicate<BranchId> isBelow = one -> one.transaction().equals(transaction) && one.isBelow(branch);
         Set<BranchId> ours = new LinkedHashSet<>();
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
-        List<Xid> prepared = sessions.inSession(session -> {
-            sessions.checkForReplica(session); // the store identity decides what an empty listing proves
-            return XaScan.list(session.resource());
-        });
-        for (Xid listed : prepared) {
+        for (Xid listed : replicas.list(isBelow)) {
             BranchXid.read(listed)
                     .ifPresent(xid -> xid.branchOf(name).ifPresentOrElse(ours::add, () -> xid.branchOfAnyParticipant()
                             .filter(isBelow)
@@ -460,6 +468,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         }
         ours.removeIf(isBelow.negate());
         if (ours.isEmpty()) {
+            sessions.awaitStandby();
             forced.branchesOf(transaction).stream().filter(isBelow).forEach(ours::add);
         }
         ours.addAll(memory.completed(isBelow));
@@ -467,12 +476,12 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     /**
-     * {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. A replica differs from its
-     * primary.
+     * {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. A data source in which this
+     * process has prepared nothing has another identity while it leads to a replica.
      */
     @Override
     public Optional<String> storeIdentity() {
-        return Optional.of(name + "@" + sessions.scope());
+        return Optional.of(replicas.identity());
     }
 
     private void finishedElsewhere(XaBranch branch) {
@@ -482,7 +491,11 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
 
     private boolean isListed(BranchId branch) throws Exception {
         BranchXid wanted = BranchXid.of(branch);
-        return sessions.call(XaScan::list).stream().anyMatch(wanted::equals);
+        boolean isListed = replicas.list(branch::equals).stream().anyMatch(wanted::equals);
+        if (!isListed) {
+            replicas.ended(branch);
+        }
+        return isListed;
     }
 
     /**

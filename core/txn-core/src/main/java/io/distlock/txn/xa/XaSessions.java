@@ -1,9 +1,12 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.DatabaseWrites;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +29,9 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /** Behind a pooler, a session survives the restart that changes the location. */
     private static final long LOCATION_AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A session with a replica is replaced soon, because the address may lead to a new primary by then. */
+    private static final long REPLICA_SESSION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final String name;
     private final XaSource source;
     private final XaOptions options;
@@ -33,6 +39,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private final Semaphore permits;
     private final Map<BranchId, Ending> endings = new ConcurrentHashMap<>();
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+    /** The sessions that have led to a replica, and since when. */
+    private final Map<XaSource.Session, Long> onReplica = Collections.synchronizedMap(new IdentityHashMap<>());
+
+    private final SynchronousStandby standby = new SynchronousStandby();
     private volatile String scope = "";
     private volatile @Nullable String location;
     private volatile long locatedNanos;
@@ -80,8 +91,32 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         }
     }
 
-    /** Makes the call for a branch, until it is {@link #cutOff}. */
-    <T> T call(BranchId branch, Call<T> call) throws Exception {
+    /** Lists the prepared branches, and notes whether the server is a replica, because a promotion or demotion need not end a session. */
+    XaListing list() throws Exception {
+        return inSession(session -> {
+            XaListing listing = XaListing.of(session);
+            noteRole(session, listing.isFromReplica());
+            return listing;
+        });
+    }
+
+    /** Returns once a synchronous standby has the commits of all branches that an earlier listing lacked. */
+    void awaitStandby() throws Exception {
+        var unused = inSession(session -> {
+            if (session instanceof XaSource.JdbcSession jdbc) {
+                standby.await(jdbc.connection());
+            }
+            return session;
+        });
+    }
+
+    /**
+     * Makes the call for a branch, until it is {@link #cutOff}. MySQL lets a read-only replica complete its copy of a branch, which leaves
+     * the branch prepared on the primary and stops the replication.
+     *
+     * @param mayBeReplica whether the branch was prepared on a replica
+     */
+    <T> T call(BranchId branch, boolean mayBeReplica, Call<T> call) throws Exception {
         Ending ending = new Ending();
         endings.put(branch, ending);
         try {
@@ -89,7 +124,15 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
                 ending.requireTime();
             }
             try {
-                return call(session -> call.on(session.resource()), ending);
+                return call(
+                        session -> {
+                            boolean isSuspect = replica || onReplica.containsKey(session);
+                            if (isSuspect && !mayBeReplica && checkForReplica(session)) {
+                                throw replicaFailure();
+                            }
+                            return call.on(session.resource());
+                        },
+                        ending);
             } finally {
                 permits.release();
             }
@@ -122,7 +165,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /** Whether a call that begins now can be {@link #cutOff}: it need not connect. */
     boolean canCutOff() {
         Idle next = idle.peek();
-        return next != null && next.session().canAbort();
+        return next != null && next.session().canAbort() && !onReplica.containsKey(next.session());
     }
 
     /** Makes a call for the branch fail soon. */
@@ -176,18 +219,38 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         old.stream().filter(idle::remove).forEach(each -> close(each.session()));
     }
 
-    /**
-     * Returns the {@link BranchScope} of the newest session, and whether the server was a replica at the last check. Empty before the first
-     * session, and for resources other than databases.
-     */
+    /** Returns the {@link BranchScope} of the newest session. Empty before the first session, and for resources other than databases. */
     String scope() {
-        return replica ? scope + " (replica)" : scope;
+        return scope;
     }
 
-    /** Updates {@link #scope}, because a promotion or demotion need not end a session. */
-    void checkForReplica(XaSource.Session session) throws SQLException {
-        if (session instanceof XaSource.JdbcSession jdbc) {
-            replica = BranchScope.isReplica(jdbc.connection());
+    /** Whether the server was a replica at the last check. */
+    boolean ledToReplica() {
+        return replica;
+    }
+
+    XAException replicaFailure() {
+        return SqlXaResource.failure(
+                XAException.XAER_RMFAIL,
+                new SQLException(
+                        ("'%s' leads to a read-only replica, which does not know the prepared branches of its primary. They are"
+                                        + " completed once it leads to the primary")
+                                .formatted(name),
+                        "25006"));
+    }
+
+    private boolean checkForReplica(XaSource.Session session) throws SQLException {
+        boolean isReplica = session instanceof XaSource.JdbcSession jdbc && BranchScope.isReplica(jdbc.connection());
+        noteRole(session, isReplica);
+        return isReplica;
+    }
+
+    private void noteRole(XaSource.Session session, boolean isReplica) {
+        replica = isReplica;
+        if (isReplica) {
+            onReplica.putIfAbsent(session, nanoTime.getAsLong());
+        } else {
+            onReplica.remove(session);
         }
     }
 
@@ -235,8 +298,14 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private XaSource.Session take() throws Exception {
-        Idle present = idle.poll();
-        return present == null ? connect() : present.session();
+        for (Idle present = idle.poll(); present != null; present = idle.poll()) {
+            Long since = onReplica.get(present.session());
+            if (since == null || nanoTime.getAsLong() - since < REPLICA_SESSION_NANOS) {
+                return present.session();
+            }
+            close(present.session());
+        }
+        return connect();
     }
 
     private XaSource.Session connect() throws Exception {
@@ -245,7 +314,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 scope = BranchScope.of(jdbc.connection());
             }
-            checkForReplica(session);
+            var unused = checkForReplica(session);
             locate(session);
             return session;
         } catch (SQLException | RuntimeException e) {
@@ -267,6 +336,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private void close(XaSource.Session session) {
+        onReplica.remove(session);
         try {
             session.close();
         } catch (Exception e) {

@@ -7,7 +7,8 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.CoordinatorProtocol.Action;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinatorProtocolTests {
 
@@ -17,25 +18,22 @@ class CoordinatorProtocolTests {
     private final IOException down = new IOException("Connection refused");
     private final CoordinatorProtocol protocol = new CoordinatorProtocol(ID, true, 1);
 
-    @Test
-    void rollbackOfAPreparedBranchIsRetriedForAWhileAfterTheTransactionHasFinished() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unacknowledgedRollbackOutlivesTheTransactionWhetherOrNotTheBranchHasVoted(boolean hasVoted) {
         protocol.enlist(BRANCH, false);
-        protocol.prepared(BRANCH);
+        if (hasVoted) {
+            protocol.prepared(BRANCH);
+        } else {
+            protocol.failed(BRANCH, down);
+        }
         protocol.rollback();
 
         List<Action> atTheLimit = protocol.unacknowledged(BRANCH, down);
 
-        assertThat(atTheLimit).contains(new Action.Rollback(BRANCH, 3)).anyMatch(Action.Finish.class::isInstance);
-        assertThat(protocol.unacknowledged(BRANCH, down)).containsExactly(new Action.Rollback(BRANCH, 4));
-        assertThat(protocol.unacknowledged(BRANCH, down)).isEmpty();
-    }
-
-    @Test
-    void failedCallsDoNotAccumulateRetriesDuringAnOutage() {
-        protocol.enlist(BRANCH, false);
-        protocol.failed(BRANCH, down);
-        protocol.rollback();
-
-        assertThat(protocol.unacknowledged(BRANCH, down)).singleElement().isInstanceOf(Action.Finish.class);
+        assertThat(atTheLimit)
+                .hasSize(2)
+                .startsWith(new Action.RollbackLater(BRANCH))
+                .anyMatch(Action.Finish.class::isInstance);
     }
 }

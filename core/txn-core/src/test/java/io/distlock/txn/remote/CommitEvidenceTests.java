@@ -13,6 +13,7 @@ import io.distlock.txn.spi.DecisionRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,30 +35,30 @@ class CommitEvidenceTests {
 
     @Test
     void branchThatWasFoundProvesASingleStoreDelivery() {
-        assertThat(evidence.outcome(commit("1.7"), true)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(evidence.outcome(commit("1.7"), true, Map.of())).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
     void absenceIsAcknowledgedOnlyAfterOtherInstancesHadTimeToRecover() {
-        assertThat(evidence.outcome(commit("1.7"), false)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit("1.7"), false, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.RECOVERY_WAIT.toNanos());
 
-        assertThat(evidence.outcome(commit("1.7"), false)).isEqualTo(BranchOutcome.COMMITTED);
-        assertThat(evidence.outcome(commit("2.7"), false)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit("1.7"), false, Map.of())).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(evidence.outcome(commit("2.7"), false, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
     }
 
     @Test
     void deliveryWithAnUnseenStoreIsNeverAcknowledgedAndBecomesAHazard() {
         BranchCommand commit =
                 commit(BranchNumber.withStores("1.7", stores("#1", "ledger").fingerprint()));
-        assertThat(evidence.outcome(commit, true)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.RECOVERY_WAIT.toNanos());
-        assertThat(evidence.outcome(commit, true)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.HAZARD_AFTER.toNanos());
-        assertThat(evidence.outcome(commit, true)).isEqualTo(BranchOutcome.HAZARD);
+        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.HAZARD);
     }
 
     @Test

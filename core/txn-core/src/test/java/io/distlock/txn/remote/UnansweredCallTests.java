@@ -93,6 +93,21 @@ class UnansweredCallTests {
         assertThat(await(transaction.completion())).isInstanceOf(Outcome.RolledBack.class);
     }
 
+    /** The service died between its prepare and its response, and stays down for longer than the transaction retries. */
+    @Test
+    void rollbackReachesAServiceThatReturnsAfterTheTransactionHasEnded() throws Exception {
+        IntStream.range(0, EngineOptions.of("test").rollbackAttemptsMax())
+                .forEach(attempt -> account.failing(new IllegalStateException("Connection refused")));
+        Transaction transaction = engine.begin(ORDER);
+        outgoing.open(transaction, "account").failed(new IOException("Connection reset"));
+
+        end(transaction::rollback);
+
+        Awaitility.await()
+                .atMost(TestTimeout.LIMIT)
+                .until(() -> account.branches.containsValue(BranchStatus.ROLLED_BACK));
+    }
+
     /** As after the timeout of a circuit breaker. */
     @Test
     void callerDoesNotWaitForACallInFlight() throws Exception {

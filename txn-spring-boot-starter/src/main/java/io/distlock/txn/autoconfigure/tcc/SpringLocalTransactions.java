@@ -1,15 +1,19 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.tcc.LocalTransactionException;
 import io.distlock.txn.tcc.LocalTransactions;
 import java.sql.Connection;
+import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Local transactions of a manager of the application. Each is one of its own, apart from the distributed transaction around it, and
@@ -84,7 +88,12 @@ final class SpringLocalTransactions implements LocalTransactions {
     private <T extends @Nullable Object> T run(LocalWork<T> work) throws Exception {
         Connection connection = DataSourceUtils.getConnection(dataSource);
         try {
-            return work.run(connection);
+            T result = work.run(connection);
+            // Registered last, because its failure would skip the application's later callbacks.
+            if (TransactionSynchronizationManager.isSynchronizationActive()) {
+                TransactionSynchronizationManager.registerSynchronization(new ReplicationCheck(connection));
+            }
+            return result;
         } finally {
             DataSourceUtils.releaseConnection(connection, dataSource);
         }
@@ -95,6 +104,25 @@ final class SpringLocalTransactions implements LocalTransactions {
             manager.rollback(status);
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
+        }
+    }
+
+    /** Fails a commit whose wait for a synchronous standby was cancelled. */
+    private static final class ReplicationCheck implements TransactionSynchronization {
+
+        private final Connection connection;
+
+        ReplicationCheck(Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void afterCommit() {
+            try {
+                SynchronousStandby.requireConfirmed(connection);
+            } catch (SQLException e) {
+                throw new LocalTransactionException(String.valueOf(e.getMessage()), e);
+            }
         }
     }
 }

@@ -1,0 +1,77 @@
+package io.distlock.jdbc;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Waits for the synchronous standby of a PostgreSQL database. A commit whose wait was cancelled, or whose session was terminated, is visible
+ * on the primary although the standby may lack it ({@code SyncRepWaitForLSN}). Does nothing on other databases. Thread-safe.
+ */
+public final class SynchronousStandby {
+
+    /** A condition that is true on PostgreSQL if commits wait for a standby. */
+    public static final String IS_CONFIGURED = "coalesce(current_setting('synchronous_standby_names', true), '') <> ''";
+
+    private static final Logger logger = System.getLogger(SynchronousStandby.class.getName());
+
+    /** Only a commit that has written waits. This write needs no table, leaves nothing behind, and is invisible to logical decoding. */
+    private static final String WRITE = "SELECT lo_unlink(lo_create(0))";
+
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /** Returns once the standby has every commit that is visible now. The connection must be in auto-commit mode. */
+    public void await(Connection connection) throws SQLException {
+        if (!isPostgres(connection) || !isNeeded(connection)) {
+            return;
+        }
+        try (PreparedStatement write = connection.prepareStatement(WRITE)) {
+            AutoCommittedWrite.lock(write);
+        } catch (SQLException e) {
+            if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                throw e;
+            }
+            if (!hasWarned.getAndSet(true)) {
+                logger.log(
+                        Level.WARNING,
+                        "Cannot verify that the synchronous standby has a commit, so a failover can split a transaction."
+                                + " Grant EXECUTE on lo_create(oid) and lo_unlink(oid) to the role of the application");
+            }
+        }
+    }
+
+    /**
+     * Checks the commit that a connection has just made.
+     *
+     * @throws SQLException with SQLSTATE 40003 if its wait for the standby was cancelled
+     */
+    public static void requireConfirmed(Connection connection) throws SQLException {
+        if (!connection.isClosed() && isPostgres(connection)) {
+            SQLWarning warnings = connection.getWarnings();
+            connection.clearWarnings();
+            AutoCommittedWrite.requireNotCancelled(warnings);
+        }
+    }
+
+    /** A role that is read-only on the primary has committed nothing. On a standby, the write fails as it should. */
+    private static boolean isNeeded(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(
+                        "SELECT CASE WHEN " + IS_CONFIGURED
+                                + " THEN current_setting('transaction_read_only') = 'off' OR pg_is_in_recovery() ELSE FALSE END")) {
+            return row.next() && row.getBoolean(1);
+        }
+    }
+
+    private static boolean isPostgres(Connection connection) throws SQLException {
+        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+    }
+}

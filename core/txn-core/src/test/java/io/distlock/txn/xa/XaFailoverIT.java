@@ -1,0 +1,82 @@
+package io.distlock.txn.xa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.ReplicatedDatabase;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.BranchId;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A participant whose data source reaches the synchronous standby before its promotion. */
+@Tag("failover")
+class XaFailoverIT {
+
+    private final ReplicatedDatabase database = ReplicatedDatabase.synchronous();
+    private final XaParticipant voter = PreparedCall.participant(database.jdbcUrl());
+    private final XaParticipant other = PreparedCall.participant(database.jdbcUrl());
+
+    @AfterEach
+    void close() {
+        voter.close();
+        other.close();
+        database.close();
+    }
+
+    @Test
+    void standbyNeitherCompletesABranchNorReportsThatItHasEnded() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        BranchId branch = PreparedCall.prepare(voter, database.jdbcUrl(), "INSERT INTO entry VALUES (1)");
+
+        database.crashPrimary();
+        database.routeToStandby();
+
+        for (XaParticipant instance : List.of(voter, other)) {
+            await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(instance::probe); // reconnects
+            assertThatException().isThrownBy(() -> instance.commit(branch)).withMessageContaining("replica");
+            assertThatException().isThrownBy(() -> instance.rollback(branch)).withMessageContaining("replica");
+            assertThatException().isThrownBy(() -> instance.status(branch)).withMessageContaining("replica");
+            assertThatException()
+                    .isThrownBy(() -> instance.below(branch.transaction(), PreparedCall.CALL.branch()))
+                    .withMessageContaining("replica");
+        }
+        assertThatException().isThrownBy(() -> voter.inDoubt(10)).withMessageContaining("replica");
+        database.promote();
+        other.commit(branch);
+        assertThat(count("entry")).isOne();
+    }
+
+    @Test
+    void dataSourceForAReplicaHasNothingToRecover() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        PreparedCall.prepare(voter, database.jdbcUrl(), "INSERT INTO entry VALUES (1)");
+
+        database.routeToStandby();
+
+        assertThat(other.inDoubt(10)).isEmpty();
+        assertThat(other.storeIdentity().orElseThrow()).endsWith("(replica)");
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Connection connection = database.writable().dataSource().getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private long count(String table) throws SQLException {
+        try (Connection connection = database.writable().dataSource().getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(*) FROM " + table)) {
+            return row.next() ? row.getLong(1) : 0;
+        }
+    }
+}
