@@ -21,10 +21,11 @@ record Delivery(List<StoredMessage> messages, boolean isRetry, BooleanSupplier i
      * @param delivered the number of leading messages that the broker has acknowledged
      * @param error why the next message failed; null if there is none, or the attempt was only interrupted
      * @param isRejected whether the error lies in the message or its destination, rather than in this instance
+     * @param mayArriveLater whether a message without an acknowledgement may still be on its way
      */
-    record Result(int delivered, @Nullable String error, boolean isRejected) {
+    record Result(int delivered, @Nullable String error, boolean isRejected, boolean mayArriveLater) {
 
-        static final Result NONE = new Result(0, null, false);
+        static final Result NONE = new Result(0, null, false, false);
     }
 
     static String describe(StoredMessage message, String instance, Throwable failure) {

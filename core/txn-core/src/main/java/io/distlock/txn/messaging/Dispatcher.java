@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -167,7 +168,8 @@ final class Dispatcher {
         if (progress.started < progress.keys.length && progress.keys[progress.started].name.equals(key.name)) {
             offerNext(progress);
         }
-        var unused = publication.result().whenComplete((nothing, failure) -> post(() -> ended(entry, failure)));
+        var unused =
+                publication.result().whenComplete((nothing, failure) -> post(() -> ended(entry, publication, failure)));
         return true;
     }
 
@@ -190,18 +192,17 @@ final class Dispatcher {
         }
     }
 
-    private void ended(Entry entry, @Nullable Throwable failure) {
+    private void ended(Entry entry, Publication publication, @Nullable Throwable failure) {
         Progress progress = entry.progress();
         Key key = progress.keys[entry.index()];
         key.inFlight--;
         progress.inFlight--;
         changed.add(key);
         if (failure != null) {
-            failed(
-                    entry,
-                    failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure);
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            progress.mayArriveLater |= publication.mayArriveLater() && !sender.isRejection(cause);
+            failed(entry, cause);
         } else {
             offerNext(progress);
         }
@@ -239,7 +240,10 @@ final class Dispatcher {
             progress.delivery
                     .onEnd()
                     .accept(new Delivery.Result(
-                            Math.min(progress.started, progress.firstFailed), progress.error, progress.isRejected));
+                            Math.min(progress.started, progress.firstFailed),
+                            progress.error,
+                            progress.isRejected,
+                            progress.mayArriveLater));
         }
     }
 
@@ -259,7 +263,18 @@ final class Dispatcher {
                 post(sends::ended);
             }
         });
-        return () -> result;
+        return new Publication() {
+            @Override
+            public CompletionStage<Void> result() {
+                return result;
+            }
+
+            /** A sender that blocks does not tell how far a message has got. */
+            @Override
+            public boolean mayArriveLater() {
+                return !result.isCancelled();
+            }
+        };
     }
 
     private void post(Runnable event) {
@@ -289,6 +304,7 @@ final class Dispatcher {
         private int firstFailed = Integer.MAX_VALUE;
         private @Nullable String error;
         private boolean isRejected;
+        private boolean mayArriveLater;
         private boolean isStopped;
 
         Progress(Delivery delivery, long number, long reservedUntilNanos) {

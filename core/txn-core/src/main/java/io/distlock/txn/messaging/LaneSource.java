@@ -1,6 +1,7 @@
 package io.distlock.txn.messaging;
 
 import io.distlock.txn.messaging.MessageStore.Row;
+import io.distlock.txn.messaging.MessageStore.RowKey;
 import io.distlock.txn.messaging.MessageStore.State;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -192,12 +193,13 @@ final class LaneSource implements MessageSource {
         int repairing = late.slots();
         boolean wasStandby = lease.isStandby();
         health.forgetIdle();
-        if (!lease.renew(inUse, slow | repairing, slow, health.isAnyUnreachable())) {
+        if (!lease.renew(inUse, slow | repairing, slow, late.unansweredSlots(), health.isAnyUnreachable())) {
             renewalNanos = nanoTime.getAsLong() + random.nextLong(RENEWAL_RETRY_MAX.toNanos());
             return;
         }
         renewalNanos = nanoTime.getAsLong() + (lease.isBalanced() ? RENEWAL_INTERVAL : HANDOVER_INTERVAL).toNanos();
-        late.update(lease.others(), this::isInFlight).forEach(this::want);
+        late.keep(lease.keptSlots());
+        late.update(lease.others(), nanoTime.getAsLong(), this::isInFlight).forEach(this::want);
         yielded = lease.isStandby() ? ~repairing : 0;
         if (lease.isStandby() && !wasStandby) {
             if (slow != 0) {
@@ -339,7 +341,7 @@ final class LaneSource implements MessageSource {
                 room -= row.length() + Window.OVERHEAD;
             }
         }
-        Map<Long, String> large = largeContents(batches.values());
+        Map<RowKey, String> large = largeContents(batches.values());
         if (used == limit || used < rows.size()) {
             long last = rows.get(used - 1).lane();
             round.headSet(last, true).clear();
@@ -356,21 +358,21 @@ final class LaneSource implements MessageSource {
                 .forEachOrdered(batch -> start(batch, large));
     }
 
-    private Map<Long, String> largeContents(Collection<Batch> batches) throws Exception {
-        List<Long> ids = batches.stream()
+    private Map<RowKey, String> largeContents(Collection<Batch> batches) throws Exception {
+        List<RowKey> large = batches.stream()
                 .flatMap(batch -> batch.rows.stream())
                 .filter(row -> row.content() == null)
-                .map(Row::id)
+                .map(Row::key)
                 .toList();
-        return ids.isEmpty() ? Map.of() : store.contents(ids);
+        return large.isEmpty() ? Map.of() : store.contents(large);
     }
 
-    private void start(Batch batch, Map<Long, String> large) {
+    private void start(Batch batch, Map<RowKey, String> large) {
         occupy(batch);
         List<StoredMessage> messages = new ArrayList<>();
         String error = null;
         for (Row row : batch.rows) {
-            String content = row.content() == null ? large.get(row.id()) : row.content();
+            String content = row.content() == null ? large.get(row.key()) : row.content();
             try {
                 if (content == null) { // an operator has just discarded it
                     break;
@@ -383,7 +385,7 @@ final class LaneSource implements MessageSource {
             }
         }
         if (messages.isEmpty()) {
-            end(batch, new Delivery.Result(0, error, true), true);
+            end(batch, new Delivery.Result(0, error, true, false), true);
             return;
         }
         batch.rows.forEach(late::loaded);
@@ -422,7 +424,12 @@ final class LaneSource implements MessageSource {
     }
 
     private void dispatch(Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
-        relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), onEnd));
+        relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), result -> {
+            onEnd.accept(result);
+            if (result.mayArriveLater()) {
+                late.unanswered(batch.lane, nanoTime.getAsLong());
+            }
+        }));
     }
 
     private void occupy(Batch batch) {
@@ -446,17 +453,17 @@ final class LaneSource implements MessageSource {
     }
 
     private void flush() throws Exception {
-        List<Long> delivered = new ArrayList<>();
+        List<RowKey> delivered = new ArrayList<>();
         List<MessageStore.Failure> failures = new ArrayList<>();
         for (Batch batch : ended) {
-            batch.rows.subList(0, batch.result.delivered()).forEach(row -> delivered.add(row.id()));
+            batch.rows.subList(0, batch.result.delivered()).forEach(row -> delivered.add(row.key()));
             String error = batch.result.error();
             if (error != null) {
                 Row row = batch.rows.get(batch.result.delivered());
                 Duration delay = MessageSource.backoff(relay.retryInterval(), row.attempts() + 1);
                 // A broker can reject a whole batch for one message. The jitter separates the others from it.
                 Duration jitter = Duration.ofMillis(random.nextLong(delay.toMillis() / 4 + 1));
-                failures.add(new MessageStore.Failure(row.id(), error, delay.minus(jitter)));
+                failures.add(new MessageStore.Failure(row.key(), error, delay.minus(jitter)));
             }
         }
         store.delete(delivered, lease.id());

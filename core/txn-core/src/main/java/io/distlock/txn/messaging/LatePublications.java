@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -9,19 +10,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs what a paused former owner publishes when it resumes, which no broker can refuse. It can only hold messages that were stored when
- * its slots were taken over. For their lanes, the new owner remembers the last delivered message, and repeats it once the former owner has
- * left the roster. Confined to the relay's thread.
+ * Repairs messages that arrive after later ones, which no broker can refuse. The owner of a lane remembers its last delivered message, and
+ * repeats it.
+ *
+ * <p>A paused former owner publishes when it resumes. It can only hold messages that were stored when its slots were taken over, and their
+ * lanes are repaired once it has left the roster. A request without an acknowledgement can be delayed in the network or in the broker.
+ * Nothing reveals its arrival, so its lane is repaired several times. Confined to the relay's thread.
  */
 final class LatePublications {
 
     private static final long WEIGHT_MAX = 16_000_000;
     private static final int WEIGHT_OF_LANE = 100;
+
+    /** The times of the repairs after a request without an acknowledgement. */
+    private static final List<Duration> REPAIRS = List.of(Duration.ofSeconds(10), Duration.ofMinutes(1), Roster.MEMORY);
 
     private final List<Takeover> takeovers = new ArrayList<>();
     private final Map<Long, Watch> lanes = new HashMap<>();
@@ -40,6 +48,12 @@ final class LatePublications {
 
         /** When the pending repetition first failed. */
         private @Nullable Long failedNanos;
+
+        private long unansweredNanos;
+        private int repairsLeft;
+
+        /** Whether it was begun for a request of this instance, and not for a former owner. */
+        private boolean isOwn;
     }
 
     /** @param lastId the highest id in the table after the takeover */
@@ -47,9 +61,43 @@ final class LatePublications {
         takeovers.add(new Takeover(formerOwner, slots, lastId));
     }
 
-    /** The slots that cannot be handed over, because this knowledge would be lost. */
+    /** Notes a request of this instance that has failed, and may still reach the broker. */
+    void unanswered(long lane, long nowNanos) {
+        if (!lanes.containsKey(lane) && weight < WEIGHT_MAX / 2) {
+            Watch added = new Watch();
+            added.isOwn = true;
+            lanes.put(lane, added);
+            weight += WEIGHT_OF_LANE;
+        }
+        Watch watch = lanes.get(lane);
+        if (watch != null) {
+            watch.unansweredNanos = nowNanos;
+            watch.repairsLeft = REPAIRS.size();
+        }
+    }
+
+    /**
+     * The slots that cannot be handed over, because this knowledge would be lost. While nothing has been delivered after an unanswered
+     * request, the next owner can take over the repair.
+     */
     int slots() {
-        return lanes.keySet().stream().mapToInt(Lane::slotBit).reduce(awaitedSlots(), (one, other) -> one | other);
+        return slotsWith(watch -> !watch.isOwn || watch.hasDelivered) | awaitedSlots();
+    }
+
+    /** The slots in which a request of this instance may still arrive. */
+    int unansweredSlots() {
+        return slotsWith(watch -> watch.repairsLeft > 0);
+    }
+
+    /** Forgets the lanes of all other slots, whose last messages another owner may replace. */
+    void keep(int slots) {
+        for (Iterator<Map.Entry<Long, Watch>> all = lanes.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Long, Watch> next = all.next();
+            if (!Lane.isIn(next.getKey(), slots)) {
+                weight -= next.getValue().weight;
+                all.remove();
+            }
+        }
     }
 
     void loaded(MessageStore.Row row) {
@@ -74,12 +122,12 @@ final class LatePublications {
     }
 
     /**
-     * Ends the takeovers whose former owners are no longer in the roster.
+     * Ends the takeovers whose former owners are no longer in the roster, and finds the repairs that are due.
      *
      * @param isInFlight whether the delivery of a lane has not ended
      * @return the lanes that have a message to repeat
      */
-    List<Long> update(Roster roster, LongPredicate isInFlight) {
+    List<Long> update(Roster roster, long nowNanos, LongPredicate isInFlight) {
         Set<String> lost = roster.lost().stream().map(Roster.Member::id).collect(Collectors.toSet());
         // A slot can have several former owners, and each one is repaired when it leaves.
         int ended = slotsOf(takeovers.stream().filter(takeover -> !lost.contains(takeover.formerOwner())));
@@ -91,9 +139,15 @@ final class LatePublications {
             long lane = next.getKey();
             Watch watch = next.getValue();
             watch.isDue |= Lane.isIn(lane, ended);
+            if (watch.repairsLeft > 0
+                    && nowNanos - watch.unansweredNanos
+                            >= REPAIRS.get(REPAIRS.size() - watch.repairsLeft).toNanos()) {
+                watch.repairsLeft--;
+                watch.isDue = true;
+            }
             if (watch.isDue && watch.last != null) {
                 due.add(lane);
-            } else if (!Lane.isIn(lane, awaited) && !isInFlight.test(lane)) {
+            } else if (watch.repairsLeft == 0 && !Lane.isIn(lane, awaited) && !isInFlight.test(lane)) {
                 weight -= watch.weight;
                 all.remove();
             }
@@ -131,6 +185,13 @@ final class LatePublications {
         takeovers.clear();
         lanes.clear();
         weight = 0;
+    }
+
+    private int slotsWith(Predicate<Watch> condition) {
+        return lanes.entrySet().stream()
+                .filter(lane -> condition.test(lane.getValue()))
+                .mapToInt(lane -> Lane.slotBit(lane.getKey()))
+                .reduce(0, (one, other) -> one | other);
     }
 
     private int awaitedSlots() {

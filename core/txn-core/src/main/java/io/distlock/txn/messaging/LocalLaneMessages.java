@@ -4,10 +4,16 @@ import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Writes the ordered format. The rows get their ids just before the commit, when the transaction has waited for all its locks. */
+/**
+ * Writes the ordered format. The rows get their ids just before the commit, when the transaction has waited for all its locks.
+ *
+ * <p>After a deadlock, InnoDB rolls the transaction back and silently begins another one. A mark from the first buffered message to the
+ * write shows that the rows go into the transaction that sent them.
+ */
 final class LocalLaneMessages implements LocalMessages {
 
     private final MessageTable table;
@@ -16,6 +22,7 @@ final class LocalLaneMessages implements LocalMessages {
     private final BranchId branch;
     private final MessageBuffer buffer;
     private final Set<Long> lanes = new LinkedHashSet<>();
+    private OptionalLong mark = OptionalLong.empty();
 
     LocalLaneMessages(MessageTable table, String tableName, MessageRelay relay, BranchId branch) {
         this.table = table;
@@ -26,9 +33,14 @@ final class LocalLaneMessages implements LocalMessages {
     }
 
     @Override
-    public String add(Connection connection, Function<String, StoredMessage> serializer) {
+    public String add(Connection connection, Function<String, StoredMessage> serializer) throws SQLException {
         StoredMessage message = serializer.apply(buffer.nextId());
-        buffer.add(MessageLine.of(message));
+        MessageLine line = MessageLine.of(message);
+        if (buffer.isEmpty()) {
+            var unused = unmark(connection); // that of withdrawn messages, whose savepoint has normally removed it
+            mark = table.mark(connection, tableName, branch);
+        }
+        buffer.add(line);
         return message.id();
     }
 
@@ -39,11 +51,24 @@ final class LocalLaneMessages implements LocalMessages {
 
     @Override
     public void write(Connection connection) throws SQLException {
+        if (!unmark(connection) && !buffer.isEmpty()) {
+            throw new SQLException(
+                    "the database has rolled back the transaction that sent it, for example after a deadlock that the application"
+                            + " ignored. Let such an exception end the transaction",
+                    "40000");
+        }
         lanes.addAll(table.insert(connection, tableName, branch, buffer.drain(), false));
     }
 
     @Override
     public void committed() {
         relay.committed(lanes);
+    }
+
+    /** Returns false if there was a mark, and it is gone. */
+    private boolean unmark(Connection connection) throws SQLException {
+        OptionalLong former = mark;
+        mark = OptionalLong.empty();
+        return former.isEmpty() || table.unmark(connection, tableName, branch, former.getAsLong());
     }
 }

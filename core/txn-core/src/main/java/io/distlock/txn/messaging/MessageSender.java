@@ -33,6 +33,11 @@ public interface MessageSender {
          */
         CompletionStage<Void> result();
 
+        /** After a failure, whether the message has left this process, so that the broker may still receive it. */
+        default boolean mayArriveLater() {
+            return false;
+        }
+
         /**
          * Starts to send the next message of the same key, if the broker cannot accept it without having accepted this one. If the result
          * is empty, as by default, the next message waits for the result of this one.

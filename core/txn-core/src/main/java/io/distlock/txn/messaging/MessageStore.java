@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the relay needs of the ordered format. Each read sees one committed state. Implementations are thread-safe; all methods block. */
+/** What the relay needs of the ordered format. Each read sees one committed state of the primary. Implementations are thread-safe; all methods block. */
 interface MessageStore {
 
     enum State {
@@ -18,12 +18,20 @@ interface MessageStore {
         POSTPONED
     }
 
+    /** Identifies a row. Its id alone does not, because a database that has lost its latest commits generates their ids again. */
+    record RowKey(long id, String transaction) {}
+
     /**
      * A message.
      *
      * @param content null if it is large
      */
-    record Row(long id, long lane, State state, int attempts, int length, @Nullable String content) {}
+    record Row(RowKey key, long lane, State state, int attempts, int length, @Nullable String content) {
+
+        long id() {
+            return key.id();
+        }
+    }
 
     /**
      * The lane of a row.
@@ -32,7 +40,7 @@ interface MessageStore {
      */
     record Sighting(long lane, State state) {}
 
-    record Failure(long id, String error, Duration delay) {}
+    record Failure(RowKey row, String error, Duration delay) {}
 
     /**
      * The stored {@link Roster}.
@@ -44,15 +52,15 @@ interface MessageStore {
     /** Returns the first rows of all services above a lane, in the order of their lanes. */
     List<Sighting> scan(long afterLane, int limit) throws Exception;
 
-    /** Returns the first rows of these lanes, by lane and then in the order of delivery. */
+    /** Returns the first rows of these lanes, by lane and then in the order of delivery. A synchronous standby has them too. */
     List<Row> rows(Collection<Long> lanes, int limit) throws Exception;
 
-    Map<Long, String> contents(Collection<Long> ids) throws Exception;
+    Map<RowKey, String> contents(Collection<RowKey> rows) throws Exception;
 
     OptionalLong lastId() throws Exception;
 
     /** Deletes rows, the first ones first, unless the member has lost its slots. */
-    void delete(List<Long> ids, String member) throws Exception;
+    void delete(List<RowKey> rows, String member) throws Exception;
 
     void postpone(List<Failure> failures) throws Exception;
 

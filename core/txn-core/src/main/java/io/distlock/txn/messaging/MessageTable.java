@@ -1,7 +1,9 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
+import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.tcc.LocalTransactions;
@@ -38,6 +40,9 @@ public final class MessageTable implements MessageStore {
 
     public static final String NAME = "distlock_txn_message";
 
+    /** Lower than any lane that a relay reads. */
+    private static final long NO_LANE = -1;
+
     private static final int INLINE_LENGTH_MAX = 8192;
     private static final int ROWS_PER_INSERT = 128;
     private static final int LENGTH_PER_INSERT = 500_000;
@@ -55,7 +60,8 @@ public final class MessageTable implements MessageStore {
             """
             SELECT id, lane, CASE WHEN held OR created_at >=
               (SELECT min(b.created_at) FROM distlock_txn_branch b WHERE b.state = 'SENDING' AND b.%s) THEN 1
-              WHEN retry_at > %s THEN 2 ELSE 0 END, attempts, content_length, CASE WHEN content_length <= %s THEN content END
+              WHEN retry_at > %s THEN 2 ELSE 0 END, attempts, content_length, CASE WHEN content_length <= %s THEN content END,
+              transaction_id, %s, %s
             FROM %s WHERE lane IN (%s) ORDER BY lane, backdated, id LIMIT %s""";
     private static final String ROLLED_BACK =
             """
@@ -73,6 +79,7 @@ public final class MessageTable implements MessageStore {
     private final String isOwn;
     private final LocalTransactions statements;
     private final int timeoutSeconds;
+    private final PrimaryReads primary = new PrimaryReads();
     private volatile boolean isPresent;
 
     /** @param statements must not read uncommitted rows, and should commit each statement by itself, so that a pause holds no lock */
@@ -124,6 +131,44 @@ public final class MessageTable implements MessageStore {
         return insert(connection, table, branch, messages, held, null);
     }
 
+    /**
+     * Inserts a row that lasts as long as the caller's transaction, where the database can end that transaction unnoticed. A savepoint
+     * would not do, because the release of an earlier one removes it.
+     */
+    OptionalLong mark(Connection connection, String table, BranchId branch) throws SQLException {
+        SqlDialect dialect = SqlDialect.of(connection);
+        if (!dialect.platform().equals("mysql")) {
+            return OptionalLong.empty();
+        }
+        try (Statement insert = connection.createStatement()) {
+            insert.setQueryTimeout(timeoutSeconds);
+            insert.executeUpdate(
+                    "INSERT INTO %s%s(%s, 0, '%s', '%s', '%s', TRUE, 0, '', %s)"
+                            .formatted(
+                                    table,
+                                    INSERTED_COLUMNS,
+                                    NO_LANE,
+                                    participant,
+                                    branch.transaction(),
+                                    branch.branch(),
+                                    dialect.now()),
+                    Statement.RETURN_GENERATED_KEYS);
+            try (ResultSet key = insert.getGeneratedKeys()) {
+                key.next();
+                return OptionalLong.of(key.getLong(1));
+            }
+        }
+    }
+
+    /** Deletes a row of {@link #mark}; false if it has been rolled back. */
+    boolean unmark(Connection connection, String table, BranchId branch, long id) throws SQLException {
+        return update(
+                        connection,
+                        "DELETE FROM %s WHERE id = %s AND CONCAT(transaction_id) = '%s'"
+                                .formatted(table, id, branch.transaction()))
+                > 0;
+    }
+
     /** Inserts messages of the unordered format ahead of all others in their lanes, in the order of their creation. */
     void insertBackdated(Connection connection, BranchId branch, Instant created, List<StoredMessage> messages)
             throws SQLException {
@@ -149,15 +194,15 @@ public final class MessageTable implements MessageStore {
 
     /** Deletes some held messages of a branch in the caller's transaction. */
     void erase(Connection connection, BranchId branch, Set<String> messageIds) throws SQLException {
-        List<Long> ids = query(
+        List<RowKey> rows = query(
                         connection,
-                        "SELECT id, SUBSTRING(content, 1, 200) FROM " + NAME + " WHERE " + isOf(branch),
-                        (row, dialect) -> Map.entry(row.getLong(1), MessageLines.idOf(row.getString(2))))
+                        "SELECT id, transaction_id, SUBSTRING(content, 1, 200) FROM " + NAME + " WHERE " + isOf(branch),
+                        (row, dialect) -> Map.entry(key(row), MessageLines.idOf(row.getString(3))))
                 .stream()
                 .filter(row -> messageIds.contains(row.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
-        delete(connection, ids, "");
+        delete(connection, rows, "");
     }
 
     /** Deletes the held messages of branches that an instance without the ordered format has rolled back. */
@@ -184,12 +229,13 @@ public final class MessageTable implements MessageStore {
 
     /** Returns the first messages of a branch. */
     List<StoredMessage> messagesOf(BranchId branch, int limit) throws Exception {
-        List<Long> ids = query(
-                dialect -> "SELECT id FROM " + NAME + " WHERE " + isOf(branch) + " ORDER BY id LIMIT " + limit,
-                (row, dialect) -> row.getLong(1));
+        List<RowKey> rows = query(
+                dialect -> "SELECT id, transaction_id FROM " + NAME + " WHERE " + isOf(branch) + " ORDER BY id LIMIT "
+                        + limit,
+                (row, dialect) -> key(row));
         List<StoredMessage> messages = new ArrayList<>();
-        for (Long id : ids) { // one by one and without payloads, which can be large
-            contents(List.of(id))
+        for (RowKey row : rows) { // one by one and without payloads, which can be large
+            contents(List.of(row))
                     .values()
                     .forEach(line -> messages.add(MessageLines.message(line).withoutPayload()));
         }
@@ -228,22 +274,40 @@ public final class MessageTable implements MessageStore {
 
     @Override
     public List<Row> rows(Collection<Long> lanes, int limit) throws Exception {
-        return query(
-                dialect -> ROWS.formatted(isOwn, dialect.now(), INLINE_LENGTH_MAX, byLane(dialect), list(lanes), limit),
-                (row, dialect) -> new Row(
-                        row.getLong(1),
-                        row.getLong(2),
-                        state(row.getInt(3)),
-                        row.getInt(4),
-                        row.getInt(5),
-                        row.getString(6)));
+        record Read(Row row, boolean hasStandby) {}
+        List<Read> rows = query(
+                dialect -> ROWS.formatted(
+                        isOwn,
+                        dialect.now(),
+                        INLINE_LENGTH_MAX,
+                        dialect.platform().equals("postgresql") ? SynchronousStandby.IS_CONFIGURED : "FALSE",
+                        PrimaryReads.column(dialect),
+                        byLane(dialect),
+                        list(lanes),
+                        limit),
+                (row, dialect) -> {
+                    PrimaryReads.requirePrimary(row);
+                    return new Read(
+                            new Row(
+                                    key(row),
+                                    row.getLong(2),
+                                    state(row.getInt(3)),
+                                    row.getInt(4),
+                                    row.getInt(5),
+                                    row.getString(6)),
+                            row.getBoolean(8));
+                });
+        if (!rows.isEmpty() && rows.get(0).hasStandby()) {
+            awaitStandby();
+        }
+        return rows.stream().map(Read::row).toList();
     }
 
     @Override
-    public Map<Long, String> contents(Collection<Long> ids) throws Exception {
+    public Map<RowKey, String> contents(Collection<RowKey> rows) throws Exception {
         return query(
-                        dialect -> "SELECT id, content FROM " + NAME + " WHERE id IN (" + list(ids) + ")",
-                        (row, dialect) -> Map.entry(row.getLong(1), row.getString(2)))
+                        dialect -> "SELECT id, transaction_id, content FROM " + NAME + " WHERE " + isAmong(rows),
+                        (row, dialect) -> Map.entry(key(row), row.getString(3)))
                 .stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
@@ -259,11 +323,11 @@ public final class MessageTable implements MessageStore {
     }
 
     @Override
-    public void delete(List<Long> ids, String member) throws Exception {
-        if (!ids.isEmpty()) {
+    public void delete(List<RowKey> rows, String member) throws Exception {
+        if (!rows.isEmpty()) {
             String fence = " AND EXISTS (SELECT 1 FROM distlock_txn_relay r WHERE r.%s AND r.members LIKE '%%%s%%')"
                     .formatted(isOwn, Roster.evidenceOf(member));
-            statements.inTransaction(connection -> delete(connection, ids, fence));
+            statements.inTransaction(connection -> delete(connection, rows, fence));
         }
     }
 
@@ -273,14 +337,16 @@ public final class MessageTable implements MessageStore {
             return;
         }
         statements.inTransaction(connection -> {
-            String sql = "UPDATE %s SET attempts = attempts + 1, last_error = ?, retry_at = %s WHERE id = ?"
-                    .formatted(NAME, SqlDialect.of(connection).nowPlusMillis());
+            String sql =
+                    "UPDATE %s SET attempts = attempts + 1, last_error = ?, retry_at = %s WHERE id = ? AND CONCAT(transaction_id, '') = ?"
+                            .formatted(NAME, SqlDialect.of(connection).nowPlusMillis());
             try (PreparedStatement update = prepare(connection, sql)) {
                 for (Failure failure : failures) {
                     String error = failure.error().replace('\0', ' ');
                     update.setString(1, error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX)));
                     update.setLong(2, failure.delay().toMillis());
-                    update.setLong(3, failure.id());
+                    update.setLong(3, failure.row().id());
+                    update.setString(4, failure.row().transaction());
                     update.addBatch();
                 }
                 return update.executeBatch();
@@ -291,10 +357,13 @@ public final class MessageTable implements MessageStore {
     @Override
     public StoredRoster roster() throws Exception {
         return query(
-                        dialect -> "SELECT max(revision), max(members), %s FROM distlock_txn_relay WHERE %s"
-                                .formatted(dialect.nowMicros(), isOwn),
-                        (row, dialect) -> new StoredRoster(
-                                row.getLong(1), row.getLong(1) == 0 ? "" : row.getString(2), row.getLong(3) / 1000))
+                        dialect -> "SELECT max(revision), max(members), %s, %s FROM distlock_txn_relay WHERE %s"
+                                .formatted(dialect.nowMicros(), PrimaryReads.column(dialect), isOwn),
+                        (row, dialect) -> {
+                            PrimaryReads.requirePrimary(row);
+                            return new StoredRoster(
+                                    row.getLong(1), row.getLong(1) == 0 ? "" : row.getString(2), row.getLong(3) / 1000);
+                        })
                 .get(0);
     }
 
@@ -372,16 +441,43 @@ public final class MessageTable implements MessageStore {
         return chunks;
     }
 
-    private int delete(Connection connection, List<Long> ids, String condition) throws SQLException {
+    private int delete(Connection connection, List<RowKey> rows, String condition) throws SQLException {
         SqlDialect dialect = SqlDialect.of(connection);
         int deleted = 0;
-        for (int first = 0; first < ids.size(); first += IDS_PER_DELETE) {
-            String chunk = list(ids.subList(first, Math.min(ids.size(), first + IDS_PER_DELETE)));
+        for (int first = 0; first < rows.size(); first += IDS_PER_DELETE) {
+            List<RowKey> chunk = rows.subList(first, Math.min(rows.size(), first + IDS_PER_DELETE));
             deleted += update(
-                    connection,
-                    delete(dialect) + using(dialect, "PRIMARY") + " WHERE id IN (" + chunk + ")" + condition);
+                    connection, delete(dialect) + using(dialect, "PRIMARY") + " WHERE " + isAmong(chunk) + condition);
         }
         return deleted;
+    }
+
+    /** A transaction whose wait for the standby was interrupted is visible, and a failover can still undo it. A row lock is a logged write. */
+    private void awaitStandby() throws Exception {
+        statements.inTransaction(connection -> {
+            try (PreparedStatement lock =
+                    prepare(connection, "SELECT 1 FROM distlock_txn_relay WHERE " + isOwn + " FOR SHARE")) {
+                AutoCommittedWrite.lock(lock);
+                return true;
+            }
+        });
+    }
+
+    /** Only the ids can use an index. */
+    private static String isAmong(Collection<RowKey> rows) {
+        return "id IN (%s) AND CONCAT(id, ' ', transaction_id) IN (%s)"
+                .formatted(
+                        list(rows.stream().map(RowKey::id).toList()),
+                        rows.stream()
+                                .map(row -> "'" + row.id() + " " + row.transaction() + "'")
+                                .collect(Collectors.joining(",")));
+    }
+
+    /** Parsing ensures that the text is safe in a statement. */
+    private static RowKey key(ResultSet row) throws SQLException {
+        return new RowKey(
+                row.getLong("id"),
+                TransactionId.parse(row.getString("transaction_id")).toString());
     }
 
     /** The parts of a branch id contain no quotes. */
@@ -426,7 +522,8 @@ public final class MessageTable implements MessageStore {
     }
 
     private <T> List<T> query(Function<SqlDialect, String> sql, RowReader<T> reader) throws Exception {
-        return statements.inTransaction(connection -> query(connection, sql.apply(SqlDialect.of(connection)), reader));
+        return statements.inTransaction(connection ->
+                primary.read(connection, () -> query(connection, sql.apply(SqlDialect.of(connection)), reader)));
     }
 
     private <T> List<T> query(Connection connection, String sql, RowReader<T> reader) throws SQLException {

@@ -23,6 +23,7 @@ final class SlotLease {
     private String id;
     private String formerId = "";
     private boolean isStandby;
+    private int keptSlots;
     private Roster others = new Roster(List.of());
     private volatile Term term = new Term(0, 0, 0);
 
@@ -53,6 +54,11 @@ final class SlotLease {
         return current.owned() != 0 && hasExpired(current);
     }
 
+    /** The slots that this instance owned both before and after the last renewal. */
+    int keptSlots() {
+        return keptSlots;
+    }
+
     /** The other members, as of the last renewal. */
     Roster others() {
         return others;
@@ -76,11 +82,12 @@ final class SlotLease {
      *
      * @param busy the slots that have messages in flight or results to record
      * @param pinned the slots that must stay with this instance
-     * @param unanswered the slots whose messages the caller aborts if standby begins
+     * @param slow the slots whose messages the caller aborts if standby begins
+     * @param unanswered the slots in which a failed request may still reach the broker
      * @param prefersStandby whether to give up all slots, unless no other member would take them
      * @return false if another instance has changed the roster meanwhile, or the lease is lost
      */
-    boolean renew(int busy, int pinned, int unanswered, boolean prefersStandby) throws Exception {
+    boolean renew(int busy, int pinned, int slow, int unanswered, boolean prefersStandby) throws Exception {
         long started = nanoTime.getAsLong();
         MessageStore.StoredRoster stored = store.roster();
         staleReads.readRoster(stored.revision());
@@ -96,13 +103,13 @@ final class SlotLease {
         Roster rest = roster.without(id).without(formerId);
         boolean standsBy = prefersStandby && rest.activeCount() > 0;
         boolean beginsStandby = standsBy && !isStandby;
-        if (beginsStandby && unanswered != 0) {
-            // Aborted messages can still be on their way, so the next owner must expect late publications.
-            rest = rest.with(new Roster.Member(newId(), false, unanswered, stored.nowMillis(), true));
-        }
         int share = share(standsBy, rest.activeCount() + 1);
         int released = before.leaving() & ~busy;
         int kept = before.owned() & ~released;
+        int late = (beginsStandby ? slow : 0) | (unanswered & ~kept);
+        if (late != 0) { // the next owner must expect late publications
+            rest = rest.with(new Roster.Member(newId(), false, late, stored.nowMillis(), true));
+        }
         // The update can succeed without an answer, so the released slots are given up first.
         term = new Term(kept, before.leaving() & busy, before.untilNanos());
         int owned = kept | lowest(rest.freeSlots() & ~kept, share - Integer.bitCount(kept));
@@ -115,6 +122,7 @@ final class SlotLease {
         // Standby is announced one renewal ahead, so that the others are already polling when the slots become free.
         int surplus = beginsStandby ? 0 : Integer.bitCount(owned) - share;
         others = rest;
+        keptSlots = kept;
         isStandby = standsBy;
         term = new Term(owned, lowest(owned & ~pinned, surplus), started + VALIDITY.toNanos());
         return true;

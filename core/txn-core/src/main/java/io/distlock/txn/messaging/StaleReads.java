@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Warns if the relay does not read its own writes, as behind a proxy that sends queries to replicas. Confined to the relay's thread. */
+/** Warns if the relay does not read its own writes, as from a replica that is not marked read-only. Confined to the relay's thread. */
 final class StaleReads {
 
     private final RelayWarnings warnings;
-    private Set<Long> lastDeleted = Set.of();
+    private Set<MessageStore.RowKey> lastDeleted = Set.of();
     private long lastRevision;
 
     StaleReads(LongSupplier nanoTime) {
         this.warnings = new RelayWarnings(nanoTime);
     }
 
-    void deleted(List<Long> ids) {
-        if (!ids.isEmpty()) {
-            lastDeleted = new HashSet<>(ids);
+    void deleted(List<MessageStore.RowKey> rows) {
+        if (!rows.isEmpty()) {
+            lastDeleted = new HashSet<>(rows);
         }
     }
 
     void loaded(List<MessageStore.Row> rows) {
-        if (rows.stream().anyMatch(row -> lastDeleted.contains(row.id()))) {
+        if (rows.stream().anyMatch(row -> lastDeleted.contains(row.key()))) {
             warn();
         }
     }

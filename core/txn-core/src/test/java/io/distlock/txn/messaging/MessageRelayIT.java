@@ -356,7 +356,11 @@ class MessageRelayIT extends RelayFixture {
         Instance one = new Instance(true);
         one.commit("a1");
 
-        one.tables.messages().delete(List.of(one.tables.messages().lastId().orElseThrow()), "0123456789abcdef");
+        MessageTable table = one.tables.messages();
+        List<MessageStore.Row> rows =
+                table.rows(List.of(table.scan(-1, 1).get(0).lane()), 1);
+
+        table.delete(List.of(rows.get(0).key()), "0123456789abcdef");
 
         assertThat(count("distlock_txn_message")).isOne();
     }

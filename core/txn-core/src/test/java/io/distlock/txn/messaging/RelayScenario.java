@@ -40,14 +40,17 @@ final class RelayScenario {
         LATE_PUBLICATION_IS_NOT_REPAIRED,
         LATER_ROW_COMMITS_FIRST_AND_HIDES_AN_EARLIER_ONE,
         UNDECIDED_ROW_IS_SKIPPED,
-        FOLLOWER_SURVIVES_A_FAILURE
+        FOLLOWER_SURVIVES_A_FAILURE,
+        TIMEOUT_IS_TAKEN_FOR_A_DEAD_REQUEST
     }
 
     private static final String LATE = "a former owner publishes late";
     private static final String PAUSE_IN_STEP = "an instance pauses before a statement";
     private static final String CRASH = "an instance crashes with messages in flight";
     private static final String CUT_OFF = "an instance that cannot reach a topic tries to deliver to it";
-    static final String[] SOMETIMES = {LATE, PAUSE_IN_STEP, CRASH, CUT_OFF};
+    private static final String DELAYED = "a request arrives after its timeout";
+
+    static final String[] SOMETIMES = {LATE, PAUSE_IN_STEP, CRASH, CUT_OFF, DELAYED};
 
     private static final int TICK_MILLIS = 100;
     private static final int TICKS_PER_SECOND = 1000 / TICK_MILLIS;
@@ -66,6 +69,8 @@ final class RelayScenario {
     private long tick;
     private long lastId;
     private long trafficUntil;
+    private boolean delaysRequests;
+    private long repairedByTick;
 
     private static final class Key {
 
@@ -122,7 +127,8 @@ final class RelayScenario {
 
     private void disturb(int number) {
         Instance instance = instances.get(number);
-        int kind = random.nextInt(5);
+        int kind = random.nextInt(6);
+        delaysRequests = kind == 4;
         simulation.trace("tick {}: fault {} of instance {}", tick, kind, number);
         switch (kind) {
             case 0 -> instance.pause();
@@ -134,6 +140,7 @@ final class RelayScenario {
                 instances.set(number, new Instance(number));
             }
             case 3 -> instances.forEach(each -> each.isCutOff = each.number == number);
+            case 4 -> {}
             default -> {
                 instance.abort();
                 instance.close();
@@ -149,12 +156,13 @@ final class RelayScenario {
                     .as("ticks left to deliver rows %s with the roster %s", table.keySet(), sharedRoster.text)
                     .isPositive();
             run(1);
-            boolean isQuiet = tick > trafficUntil
+            boolean isQuiet = tick > Math.max(trafficUntil, repairedByTick)
                     && table.isEmpty()
                     && instances.stream().allMatch(instance -> instance.producer.isEmpty());
             quiet = isQuiet ? quiet + 1 : 0;
         }
         instances.forEach(instance -> instance.pausesInStep = false);
+        delaysRequests = false;
         for (Key key : keys) {
             assertThat(key.arrived).as("messages of key %d", key.number).containsAll(key.committed);
             if (!key.committed.isEmpty()) {
@@ -332,7 +340,7 @@ final class RelayScenario {
             }
             List<Row> read = rows.stream()
                     .map(row -> new Row(
-                            row.id,
+                            new RowKey(row.id, ""),
                             row.lane,
                             state(row),
                             row.attempts,
@@ -344,11 +352,11 @@ final class RelayScenario {
         }
 
         @Override
-        public Map<Long, String> contents(Collection<Long> ids) throws SQLException {
+        public Map<RowKey, String> contents(Collection<RowKey> rows) throws SQLException {
             statement();
             return visible()
-                    .filter(row -> ids.contains(row.id))
-                    .collect(Collectors.toMap(row -> row.id, row -> row.content));
+                    .filter(row -> rows.contains(new RowKey(row.id, "")))
+                    .collect(Collectors.toMap(row -> new RowKey(row.id, ""), row -> row.content));
         }
 
         @Override
@@ -360,10 +368,10 @@ final class RelayScenario {
         }
 
         @Override
-        public void delete(List<Long> ids, String member) throws SQLException {
+        public void delete(List<RowKey> rows, String member) throws SQLException {
             statement();
             if (roster.text.contains(Roster.evidenceOf(member))) {
-                ids.forEach(table::remove);
+                rows.forEach(row -> table.remove(row.id()));
             }
             statement();
         }
@@ -372,7 +380,7 @@ final class RelayScenario {
         public void postpone(List<Failure> failures) throws SQLException {
             statement();
             for (Failure failure : failures) {
-                StoredRow row = table.get(failure.id());
+                StoredRow row = table.get(failure.row().id());
                 if (row != null) {
                     row.attempts++;
                     row.retryTick = tick + failure.delay().toMillis() / TICK_MILLIS;
@@ -437,6 +445,7 @@ final class RelayScenario {
             private final StoredMessage message;
             private final CompletableFuture<Void> result = new CompletableFuture<>();
             private boolean isFollowed;
+            private boolean isDelayed;
 
             Sent(StoredMessage message) {
                 this.message = message;
@@ -448,9 +457,24 @@ final class RelayScenario {
             }
 
             @Override
+            public boolean mayArriveLater() {
+                return isDelayed && bug != Bug.TIMEOUT_IS_TAKEN_FOR_A_DEAD_REQUEST;
+            }
+
+            @Override
             public Optional<Publication> follow(StoredMessage next) {
                 isFollowed = !result.isCompletedExceptionally();
                 return isFollowed ? start(next) : Optional.empty();
+            }
+
+            /** The episode lasts until the last repair, because the next fault could stop the instance that makes it. */
+            private void delay() {
+                isDelayed = true;
+                repairedByTick = tick + (Roster.MEMORY.toSeconds() + 30) * TICKS_PER_SECOND;
+                later(50 * TICKS_PER_SECOND, () -> {
+                    simulation.sometimes(DELAYED);
+                    arrive(message, number);
+                });
             }
 
             /** A failed message may have arrived. */
@@ -463,6 +487,8 @@ final class RelayScenario {
                 boolean fails = isUnreachable || (tick < trafficUntil && random.nextInt(12) == 0);
                 if (!fails || (!isUnreachable && random.nextBoolean())) {
                     arrive(message, number);
+                } else if (!isUnreachable && delaysRequests) {
+                    delay();
                 }
                 if (!fails) {
                     result.complete(null);

@@ -24,6 +24,7 @@ class RelaySimulationTests {
     @CsvSource({
         "NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED, ends with",
         "LATE_PUBLICATION_IS_NOT_REPAIRED, ends with",
+        "TIMEOUT_IS_TAKEN_FOR_A_DEAD_REQUEST, ends with",
         "LATER_ROW_COMMITS_FIRST_AND_HIDES_AN_EARLIER_ONE, overtakes",
         "UNDECIDED_ROW_IS_SKIPPED, overtakes",
         "FOLLOWER_SURVIVES_A_FAILURE, overtakes"

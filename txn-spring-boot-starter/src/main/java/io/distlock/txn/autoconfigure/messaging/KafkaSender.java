@@ -227,6 +227,11 @@ final class KafkaSender implements AutoCloseable {
         }
 
         @Override
+        public synchronized boolean mayArriveLater() {
+            return isQueued;
+        }
+
+        @Override
         public Optional<Publication> follow(StoredMessage next) {
             return startNext(next, true);
         }

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -52,12 +53,15 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -101,6 +105,51 @@ class OrderedMessagesIT {
             assertWaiterFollows(context, work -> local(context, work), lock);
             assertWaiterFollows(context, work -> distributed(context, () -> local(context, work)), lock);
             assertOrderOfTries(context);
+        });
+    }
+
+    /** InnoDB rolls the victim back, and runs its later statements in a new transaction. */
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock.txn.xa.enabled=false", "distlock.txn.services=orders"})
+    void victimOfAnIgnoredDeadlockSendsNothing(String mode) {
+        ServiceDatabase database = database();
+        database.jdbc().execute("INSERT INTO ordered_stock VALUES (2, 0)");
+        instance(database).withPropertyValues(mode).run(context -> {
+            assertThatExceptionOfType(RuntimeException.class)
+                    .isThrownBy(() -> local(context, () -> {
+                        send(context, "victim");
+                        loseDeadlock(context);
+                    }));
+            local(context, () -> send(context, "later"));
+
+            await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("later"));
+            assertThat(broker.delivered).doesNotContain("victim");
+        });
+    }
+
+    @Test
+    void savepointsAroundTheFirstMessageAreNoRollback() {
+        ServiceDatabase database = database();
+        instance(database).run(context -> {
+            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            local(context, () -> {
+                nested.executeWithoutResult(status -> {
+                    send(context, "withdrawn");
+                    status.setRollbackOnly();
+                });
+                nested.executeWithoutResult(status -> send(context, "first"));
+                nested.executeWithoutResult(status -> {
+                    send(context, "withdrawn");
+                    status.setRollbackOnly();
+                });
+                send(context, "second");
+            });
+
+            assertDelivered("first", "second");
+            assertThat(broker.delivered).doesNotContain("withdrawn");
+            awaitNone(database, MessageTable.NAME);
         });
     }
 
@@ -288,6 +337,32 @@ class OrderedMessagesIT {
         });
 
         assertDelivered("first", "second");
+    }
+
+    /** InnoDB chooses the transaction with fewer changes, and PostgreSQL the one that checks first. */
+    private static void loseDeadlock(ApplicationContext context) {
+        JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+        String lockOtherRow = "UPDATE ordered_stock SET pieces = pieces + 1 WHERE id = 2";
+        CompletableFuture<Void> locked = new CompletableFuture<>();
+        jdbc.update(LOCK_ROW);
+        inBackground(
+                new CompletableFuture<>(),
+                () -> local(context, () -> {
+                    if (DatabaseServer.isPostgres()) {
+                        jdbc.execute("SET LOCAL deadlock_timeout = '1h'");
+                    }
+                    IntStream.range(3, 50).forEach(id -> jdbc.update("INSERT INTO ordered_stock VALUES (?, 0)", id));
+                    jdbc.update(lockOtherRow);
+                    locked.complete(null);
+                    jdbc.update(LOCK_ROW);
+                }));
+        Waits.join(locked);
+        if (DatabaseServer.isPostgres()) {
+            await().pollInSameThread().atMost(TestTimeout.LIMIT).until(() -> !jdbc.queryForList(
+                            "SELECT 1 FROM pg_locks WHERE NOT granted")
+                    .isEmpty());
+        }
+        assertThatExceptionOfType(PessimisticLockingFailureException.class).isThrownBy(() -> jdbc.update(lockOtherRow));
     }
 
     private void holdBack(ApplicationContext context) {
