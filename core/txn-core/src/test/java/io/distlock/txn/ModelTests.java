@@ -46,7 +46,10 @@ class ModelTests {
             arguments("RemoteBranches_Progress", 2_000),
             arguments("ServiceLog_OneTransaction", 2_800),
             arguments("ServiceLog_Progress", 5_000),
-            arguments("Deployment_OneCall", 1_000));
+            arguments("Deployment_Failover", 24_000),
+            arguments("Deployment_OneCall", 7_900),
+            arguments("Deployment_PermanentReplica", 1_300),
+            arguments("Deployment_LateConnection", 87_000));
 
     /** Configurations with one rule switched off, and the invariant that must be seen to break. */
     private static final List<Arguments> ALL_BROKEN = List.of(
@@ -82,15 +85,27 @@ class ModelTests {
             arguments("ServiceLog_UndecidedMeansAbort", "Atomicity"),
             arguments("ServiceLog_UnboundResponse", "ReportIsTrue"),
             arguments("ServiceLog_NoRecheck", "NoFalseHeuristic"),
+            arguments("Deployment_VoterTrustsReplica", "Atomicity"),
+            arguments("Deployment_WaitTrustsReplica", "Atomicity"),
+            arguments("Deployment_CheckTrustsReplica", "Atomicity"),
+            arguments("Deployment_WatcherTrustsReplica", "CallbacksFollowBranches"),
+            arguments("Deployment_StaleVote", "Atomicity"),
+            arguments("Deployment_DuplicateAcknowledgesCheck", "Atomicity"),
+            arguments("Deployment_NoStoreCheck", "Atomicity"),
             arguments("Deployment_UnnamedStores", "Atomicity"),
             arguments("Deployment_AbsenceAcknowledges", "Atomicity"),
             arguments("Deployment_CopyRecovers", "Atomicity"));
 
+    /** Configurations that break only by never getting on. */
+    private static final List<Arguments> ALL_BLOCKED = List.of(
+            arguments("JdbcLog_FrozenInitiator"),
+            arguments("Deployment_NamedReplica"),
+            arguments("Deployment_UnidentifiedStore"),
+            arguments("Deployment_ThirdLevelWithReplica"));
+
     static final List<Arguments> PROTOCOL = inThisBuild(ALL_OF_PROTOCOL);
     static final List<Arguments> BROKEN = inThisBuild(ALL_BROKEN);
-
-    /** Configurations that break only by never getting on. */
-    static final List<Arguments> BLOCKED = List.of(arguments("JdbcLog_FrozenInitiator"));
+    static final List<Arguments> BLOCKED = inThisBuild(ALL_BLOCKED);
 
     /** The protocol itself reaches what these deny. */
     static final List<Arguments> REACHED = List.of(
@@ -148,7 +163,7 @@ class ModelTests {
 
     @Test
     void everyConfigurationIsChecked() throws Exception {
-        List<String> checked = names(Stream.of(ALL_OF_PROTOCOL, ALL_BROKEN, BLOCKED, REACHED))
+        List<String> checked = names(Stream.of(ALL_OF_PROTOCOL, ALL_BROKEN, ALL_BLOCKED, REACHED))
                 .map(name -> name + ".cfg")
                 .toList();
 

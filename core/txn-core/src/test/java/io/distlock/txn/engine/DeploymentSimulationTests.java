@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Transactions across services whose instances see different databases, alongside a copy of the environment. */
+/** Transactions across services whose instances see different databases, alongside a copy of the environment or during a failover. */
 @ExtendWith(SilentLog.class)
 class DeploymentSimulationTests {
 
@@ -24,6 +24,31 @@ class DeploymentSimulationTests {
         Seeds.first(1)
                 .sometimes(DeploymentScenario.SOMETIMES)
                 .replay(2405, simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).play());
+    }
+
+    @Test
+    void failoverSplitsNoTransaction() {
+        Seeds.first(200)
+                .sometimes(FailoverScenario.SOMETIMES)
+                .run(simulation -> new FailoverScenario(simulation, RemoteBug.NONE).play());
+    }
+
+    @Test
+    void failoverBesideAPermanentReplicaLeavesNoCommitUnacknowledged() {
+        Seeds.first(200)
+                .sometimes(FailoverScenario.SOMETIMES_WITH_PERMANENT_REPLICA)
+                .run(simulation -> new FailoverScenario(simulation, RemoteBug.NONE).playWithPermanentReplica());
+    }
+
+    @Test
+    void failoverWithAnEmptyListingIsCaughtAsLostCommit() {
+        RemoteBug bug = RemoteBug.REPLICA_LISTS_NOTHING;
+
+        Seeds.Finding finding = Seeds.first(2_000)
+                .sometimes(FailoverScenario.SOMETIMES)
+                .mustCatch(bug.name(), simulation -> new FailoverScenario(simulation, bug).play());
+
+        assertThat(finding.failure()).hasMessageContainingAll("ROLLED_BACK", "COMMIT");
     }
 
     @ParameterizedTest

@@ -23,6 +23,8 @@ enum RemoteBug {
     CLONED_LOG_ANSWERS,
     /** During a deployment: an instance takes a database that it cannot see for one without prepared branches. */
     UNSEEN_DATABASE_IS_EMPTY,
+    /** During a failover: a replica responds with an empty listing, which an instance takes for that of the primary. */
+    REPLICA_LISTS_NOTHING,
     /** A copy of the log takes the incarnations of the original for retired ones of its own. */
     COPIED_LOG_ABORTS
 }

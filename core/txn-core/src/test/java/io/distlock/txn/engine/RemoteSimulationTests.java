@@ -27,6 +27,7 @@ class RemoteSimulationTests {
                 "UNREACHABLE_MEANS_ABORT",
                 "CLONED_LOG_ANSWERS",
                 "UNSEEN_DATABASE_IS_EMPTY",
+                "REPLICA_LISTS_NOTHING",
                 "COPIED_LOG_ABORTS"
             })
     void deliberateBugIsCaught(RemoteBug bug) {

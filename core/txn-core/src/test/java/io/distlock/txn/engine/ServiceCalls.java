@@ -2,6 +2,7 @@ package io.distlock.txn.engine;
 
 import io.distlock.simulation.VirtualProcess;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.DistributedTransactionException;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.remote.RemoteParticipant;
 import io.distlock.txn.spi.BranchStatus;
@@ -28,7 +29,7 @@ final class ServiceCalls implements BranchCalls {
 
     private final RemoteWorld remote;
     private final VirtualProcess client;
-    private final Map<String, SimulatedParticipant> databases = new TreeMap<>();
+    private final Map<String, DataSourceView> databases = new TreeMap<>();
     private final Set<String> unseen = new TreeSet<>();
     private final RemoteOrders orders;
     private final Set<String> participants = new TreeSet<>();
@@ -42,7 +43,7 @@ final class ServiceCalls implements BranchCalls {
         this.remote = remote;
         this.client = client;
         this.orders = new RemoteOrders(remote.world(), client, remote.services());
-        seen.forEach(database -> databases.put(database.name, database));
+        seen.forEach(database -> databases.put(database.name, new DataSourceView(remote, client, database)));
         claimed.forEach(database -> participants.add(database.name));
         participants.stream().filter(name -> !databases.containsKey(name)).forEach(unseen::add);
         remote.services().keySet().forEach(service -> participants.add(RemoteParticipant.nameOf(service)));
@@ -59,13 +60,16 @@ final class ServiceCalls implements BranchCalls {
     }
 
     String anyDatabase(RandomGenerator dice) {
-        List<String> names = List.copyOf(databases.keySet());
+        List<String> names = databases.keySet().stream()
+                .filter(name -> !view(name).database().isReplica())
+                .toList();
         return names.get(names.size() == 1 ? 0 : dice.nextInt(names.size()));
     }
 
     /** Work that is its own vote. */
     CompletionStage<Boolean> attempt(BranchId branch) {
-        return local(branch.participant(), "try", participant -> participant.attempt(branch));
+        return local(branch.participant(), "try", participant -> participant.attempt(branch))
+                .thenApply(voted -> noted(branch, voted, voted));
     }
 
     @Override
@@ -73,7 +77,8 @@ final class ServiceCalls implements BranchCalls {
         if (!isLocal(branch.participant())) {
             return orders.send(serviceOf(branch.participant()), participant -> participant.prepare(branch));
         }
-        CompletionStage<Vote> vote = local(branch.participant(), "prepare", participant -> participant.prepare(branch));
+        CompletionStage<Vote> vote = local(branch.participant(), "prepare", participant -> participant.prepare(branch))
+                .thenApply(given -> noted(branch, given == Vote.PREPARED, given));
         return remote.bug() == RemoteBug.ANSWERED_BEFORE_PREPARED
                 ? CompletableFuture.completedFuture(Vote.PREPARED)
                 : vote;
@@ -127,7 +132,7 @@ final class ServiceCalls implements BranchCalls {
             return CompletableFuture.completedFuture(List.of());
         }
         return isLocal(participant)
-                ? local(participant, "in doubt", own -> own.inDoubt(limit))
+                ? send(participant, "in doubt", view -> view.inDoubt(limit))
                 : orders.send(serviceOf(participant), other -> other.inDoubt(limit));
     }
 
@@ -137,13 +142,16 @@ final class ServiceCalls implements BranchCalls {
             return CompletableFuture.completedFuture(new BranchesBelow(List.of(), false));
         }
         return isLocal(participant)
-                ? local(participant, "below", own -> own.below(transaction, branch))
+                ? send(
+                        participant,
+                        "below",
+                        view -> view.below(() -> view.database().below(transaction, branch)))
                 : orders.send(serviceOf(participant), other -> other.below(transaction, branch));
     }
 
     @Override
     public Optional<String> storeIdentity(String participant) {
-        return Optional.of(participant);
+        return Optional.of(isLocal(participant) ? view(participant).identity() : participant);
     }
 
     private boolean isLocal(String participant) {
@@ -155,10 +163,49 @@ final class ServiceCalls implements BranchCalls {
     }
 
     private <T> CompletionStage<T> local(String name, String label, Function<SimulatedParticipant, T> work) {
-        SimulatedParticipant database = Objects.requireNonNull(databases.get(name));
+        return send(name, label, view -> {
+            view.requirePrimary();
+            return work.apply(view.database());
+        });
+    }
+
+    private <T> T noted(BranchId branch, boolean isPrepared, T vote) {
+        if (isPrepared) {
+            view(branch.participant()).prepared();
+        }
+        return vote;
+    }
+
+    private DataSourceView view(String name) {
+        return Objects.requireNonNull(databases.get(name));
+    }
+
+    private <T> CompletionStage<T> send(String name, String label, Function<DataSourceView, T> work) {
+        DataSourceView view = view(name);
         return NetworkedDecisionLog.Calls.withTimeout(
-                client,
-                TIMEOUT,
-                remote.world().network().call(client, database.process, label, () -> work.apply(database)));
+                        client,
+                        TIMEOUT,
+                        remote.world()
+                                .network()
+                                .call(client, view.database().process, label, () -> Reply.of(view, work)))
+                .thenCompose(Reply::stage);
+    }
+
+    /** Carries an error back to the instance, because the network takes an exception for a failure of the simulation. */
+    private record Reply<T>(CompletionStage<T> stage, String text) {
+
+        static <T> Reply<T> of(DataSourceView view, Function<DataSourceView, T> work) {
+            try {
+                T result = work.apply(view);
+                return new Reply<>(CompletableFuture.completedFuture(result), String.valueOf(result));
+            } catch (DistributedTransactionException e) {
+                return new Reply<>(CompletableFuture.failedFuture(e), e.toString());
+            }
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
     }
 }

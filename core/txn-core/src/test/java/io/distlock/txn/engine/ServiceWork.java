@@ -55,7 +55,7 @@ final class ServiceWork {
                 .filter(other -> other != service)
                 .toList();
         try {
-            if (dice.nextInt(5) < 3) {
+            if (dice.nextInt(5) < 3 || (transaction instanceof SubordinateTransaction && !service.forwardsCalls)) {
                 inDatabase(transaction, next);
             } else {
                 call(transaction, others.get(dice.nextInt(others.size())), next);

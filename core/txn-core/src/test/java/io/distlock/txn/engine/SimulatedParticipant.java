@@ -11,6 +11,7 @@ import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class SimulatedParticipant implements SimulatedActor {
     final VirtualProcess process;
     final Map<BranchId, BranchStatus> branches = new LinkedHashMap<>();
     private final Map<BranchId, Long> preparedNanos = new LinkedHashMap<>();
+    private final Set<String> clientsOnStandby = new HashSet<>();
     private final SimulatedWorld world;
     private final Simulation simulation;
     private final RandomGenerator dice;
@@ -38,6 +40,7 @@ final class SimulatedParticipant implements SimulatedActor {
     private @Nullable SimulatedDatabase xa;
     private boolean asksForItself = true;
     private boolean tellsEnded = true;
+    private boolean isReplica;
 
     SimulatedParticipant(SimulatedWorld world, String name, TransactionBug bug) {
         this.world = world;
@@ -72,6 +75,30 @@ final class SimulatedParticipant implements SimulatedActor {
         asksForItself = false;
         tellsEnded = rememberingEnded;
         return this;
+    }
+
+    /** A read-only replica for all clients and for ever. */
+    SimulatedParticipant asReplica() {
+        isReplica = true;
+        return this;
+    }
+
+    boolean isReplica() {
+        return isReplica;
+    }
+
+    /** Routes a client to the synchronous standby, or to the primary, which has all branches after a promotion too. */
+    void route(VirtualProcess client, boolean toStandby) {
+        simulation.trace("{} leads {} to the {}", name, client, toStandby ? "standby" : "primary");
+        if (toStandby) {
+            clientsOnStandby.add(client.name());
+        } else {
+            clientsOnStandby.remove(client.name());
+        }
+    }
+
+    boolean leadsToReplica(VirtualProcess client) {
+        return isReplica || clientsOnStandby.contains(client.name());
     }
 
     @Override

@@ -18,6 +18,9 @@ final class SimulatedService {
     final List<SimulatedParticipant> databases;
     final List<ServiceInstance> instances;
 
+    /** Whether it calls other services while it works for a call. */
+    boolean forwardsCalls = true;
+
     SimulatedService(RemoteWorld remote, String name, SimulatedParticipant database, boolean begins, int instances) {
         this(remote, name, Collections.nCopies(instances, List.of(database)), begins);
     }
