@@ -162,6 +162,10 @@ final class ScriptQueue {
             putBack(next);
             return probe(first);
         }
+        if (probed.hasFailed() && first.script().script().equals(LuaScript.ACQUIRE_TOGETHER)) {
+            groups.splitByLock(); // a proxy with an unavailable shard would grant that shard's locks again
+            return reject(first);
+        }
         return alone
                 ? sendAlone(first)
                 : observe(LuaScript.BATCH, new ScriptBatch(node, next, this::stopBatching).send());

@@ -307,6 +307,20 @@ class RedisBatchingIT {
     }
 
     @Test
+    void locksAreAcquiredSeparatelyIfAShardFailsTheProbe() throws Exception {
+        try (RedisNode second = RedisNode.start();
+                ShardingProxy proxy = new ShardingProxy(redis, second)) {
+            store = fixture.open(proxy.uri(), PATIENT);
+            second.command("ACL", "SETUSER", "default", "-del");
+
+            answer(store.acquireTogether(
+                    IntStream.range(0, 16).mapToObj(i -> command(i, OWNER)).toList()));
+
+            assertEachLockIsOnItsShard(proxy, 16);
+        }
+    }
+
+    @Test
     void probeIsRepeatedOnlyOnceItHasExpired() throws Exception {
         enableBatching();
         redis.command("CONFIG", "RESETSTAT");
