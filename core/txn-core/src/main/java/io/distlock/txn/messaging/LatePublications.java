@@ -52,6 +52,12 @@ final class LatePublications {
         private long unansweredNanos;
         private int repairsLeft;
 
+        /** When the requests began to fail, unless a message has been delivered since. */
+        private @Nullable Long failingSinceNanos;
+
+        /** Whether they have failed for so long that another instance should try. */
+        private boolean isStuck;
+
         /** Whether it was begun for a request of this instance, and not for a former owner. */
         private boolean isOwn;
     }
@@ -73,15 +79,16 @@ final class LatePublications {
         if (watch != null) {
             watch.unansweredNanos = nowNanos;
             watch.repairsLeft = REPAIRS.size();
+            watch.failingSinceNanos = Objects.requireNonNullElse(watch.failingSinceNanos, nowNanos);
         }
     }
 
     /**
      * The slots that cannot be handed over, because this knowledge would be lost. While nothing has been delivered after an unanswered
-     * request, the next owner can take over the repair.
+     * request, the next owner can take over the repair. A lane that fails for five minutes no longer keeps its slot here.
      */
     int slots() {
-        return slotsWith(watch -> !watch.isOwn || watch.hasDelivered) | awaitedSlots();
+        return slotsWith(watch -> (!watch.isOwn || watch.hasDelivered) && !watch.isStuck) | awaitedSlots();
     }
 
     /** The slots in which a request of this instance may still arrive. */
@@ -115,6 +122,8 @@ final class LatePublications {
             weight -= watch.weight;
             boolean keeps = watch.hasDelivered && weight + row.length() < WEIGHT_MAX;
             watch.hasDelivered = true;
+            watch.failingSinceNanos = null;
+            watch.isStuck = false;
             watch.last = keeps ? message : null;
             watch.weight = keeps ? row.length() + Window.OVERHEAD : WEIGHT_OF_LANE;
             weight += watch.weight;
@@ -139,6 +148,8 @@ final class LatePublications {
             long lane = next.getKey();
             Watch watch = next.getValue();
             watch.isDue |= Lane.isIn(lane, ended);
+            watch.isStuck =
+                    watch.failingSinceNanos != null && nowNanos - watch.failingSinceNanos >= Roster.MEMORY.toNanos();
             if (watch.repairsLeft > 0
                     && nowNanos - watch.unansweredNanos
                             >= REPAIRS.get(REPAIRS.size() - watch.repairsLeft).toNanos()) {
@@ -181,10 +192,9 @@ final class LatePublications {
         return watch.isDue;
     }
 
-    void clear() {
+    /** The next term finds the former owners again. Its first renewal decides which lanes to {@link #keep}. */
+    void termEnded() {
         takeovers.clear();
-        lanes.clear();
-        weight = 0;
     }
 
     private int slotsWith(Predicate<Watch> condition) {

@@ -3,8 +3,8 @@ package io.distlock.txn.messaging;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -22,9 +22,12 @@ final class LocalLaneMessages implements LocalMessages {
     private final BranchId branch;
     private final MessageBuffer buffer;
     private final Set<Long> lanes = new LinkedHashSet<>();
-    private OptionalLong mark = OptionalLong.empty();
+    private final long markId;
+    private boolean isMarked;
 
     LocalLaneMessages(MessageTable table, String tableName, MessageRelay relay, BranchId branch) {
+        this.markId = Long.MIN_VALUE
+                | HexFormat.fromHexDigitsToLong(branch.transaction().log()); // random
         this.table = table;
         this.tableName = tableName;
         this.relay = relay;
@@ -37,8 +40,8 @@ final class LocalLaneMessages implements LocalMessages {
         StoredMessage message = serializer.apply(buffer.nextId());
         MessageLine line = MessageLine.of(message);
         if (buffer.isEmpty()) {
-            var unused = unmark(connection); // that of withdrawn messages, whose savepoint has normally removed it
-            mark = table.mark(connection, tableName, branch);
+            isMarked =
+                    table.mark(connection, tableName, branch, markId); // a savepoint may have removed an earlier mark
         }
         buffer.add(line);
         return message.id();
@@ -51,7 +54,7 @@ final class LocalLaneMessages implements LocalMessages {
 
     @Override
     public void write(Connection connection) throws SQLException {
-        if (!unmark(connection) && !buffer.isEmpty()) {
+        if (isMarked && !unmark(connection)) {
             throw new SQLException(
                     "the database has rolled back the transaction that sent it, for example after a deadlock that the application"
                             + " ignored. Let such an exception end the transaction",
@@ -65,10 +68,12 @@ final class LocalLaneMessages implements LocalMessages {
         relay.committed(lanes);
     }
 
-    /** Returns false if there was a mark, and it is gone. */
+    /** Returns false if the mark of buffered messages is gone. */
     private boolean unmark(Connection connection) throws SQLException {
-        OptionalLong former = mark;
-        mark = OptionalLong.empty();
-        return former.isEmpty() || table.unmark(connection, tableName, branch, former.getAsLong());
+        if (buffer.isEmpty()) {
+            var unused = table.mark(connection, tableName, branch, markId); // so that the row exists
+        }
+        isMarked = false;
+        return table.unmark(connection, tableName, markId);
     }
 }

@@ -133,40 +133,42 @@ public final class MessageTable implements MessageStore {
 
     /**
      * Inserts a row that lasts as long as the caller's transaction, where the database can end that transaction unnoticed. A savepoint
-     * would not do, because the release of an earlier one removes it.
+     * would not do, because the release of an earlier one removes it. Idempotent.
+     *
+     * @param id negative, because a generated one would change the application's {@code LAST_INSERT_ID()}
+     * @return false if the database needs no mark, or the connection accepts no statement while it streams a result
      */
-    OptionalLong mark(Connection connection, String table, BranchId branch) throws SQLException {
+    boolean mark(Connection connection, String table, BranchId branch, long id) throws SQLException {
         SqlDialect dialect = SqlDialect.of(connection);
         if (!dialect.platform().equals("mysql")) {
-            return OptionalLong.empty();
+            return false;
         }
-        try (Statement insert = connection.createStatement()) {
-            insert.setQueryTimeout(timeoutSeconds);
-            insert.executeUpdate(
-                    "INSERT INTO %s%s(%s, 0, '%s', '%s', '%s', TRUE, 0, '', %s)"
+        try {
+            update(
+                    connection,
+                    ("INSERT INTO %s (id, lane, backdated, participant, transaction_id, branch, held, content_length, content, created_at)"
+                                    + " VALUES (%s, %s, 0, '%s', '%s', '%s', TRUE, 0, '', %s) ON DUPLICATE KEY UPDATE held = TRUE")
                             .formatted(
                                     table,
-                                    INSERTED_COLUMNS,
+                                    id,
                                     NO_LANE,
                                     participant,
                                     branch.transaction(),
                                     branch.branch(),
-                                    dialect.now()),
-                    Statement.RETURN_GENERATED_KEYS);
-            try (ResultSet key = insert.getGeneratedKeys()) {
-                key.next();
-                return OptionalLong.of(key.getLong(1));
+                                    dialect.now()));
+            return true;
+        } catch (SQLException e) {
+            // Connector/J rejects the statement itself, with no code of its own.
+            if (e.getErrorCode() == 0 && String.valueOf(e.getMessage()).startsWith("Streaming result set")) {
+                return false;
             }
+            throw e;
         }
     }
 
-    /** Deletes a row of {@link #mark}; false if it has been rolled back. */
-    boolean unmark(Connection connection, String table, BranchId branch, long id) throws SQLException {
-        return update(
-                        connection,
-                        "DELETE FROM %s WHERE id = %s AND CONCAT(transaction_id) = '%s'"
-                                .formatted(table, id, branch.transaction()))
-                > 0;
+    /** Deletes a row of {@link #mark}; false if it has been rolled back. Deleting a missing row locks a gap, which blocks other marks. */
+    boolean unmark(Connection connection, String table, long id) throws SQLException {
+        return update(connection, "DELETE FROM %s WHERE id = %s".formatted(table, id)) > 0;
     }
 
     /** Inserts messages of the unordered format ahead of all others in their lanes, in the order of their creation. */

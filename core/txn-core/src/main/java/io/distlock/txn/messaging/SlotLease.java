@@ -24,6 +24,11 @@ final class SlotLease {
     private String formerId = "";
     private boolean isStandby;
     private int keptSlots;
+
+    /** The slots of a lost term, until the next renewal. */
+    private int formerSlots;
+
+    private String writtenRoster = "";
     private Roster others = new Roster(List.of());
     private volatile Term term = new Term(0, 0, 0);
 
@@ -54,7 +59,7 @@ final class SlotLease {
         return current.owned() != 0 && hasExpired(current);
     }
 
-    /** The slots that this instance owned both before and after the last renewal. */
+    /** The slots that this instance owned both before and after the last renewal, with no other owner in between. */
     int keptSlots() {
         return keptSlots;
     }
@@ -122,7 +127,9 @@ final class SlotLease {
         // Standby is announced one renewal ahead, so that the others are already polling when the slots become free.
         int surplus = beginsStandby ? 0 : Integer.bitCount(owned) - share;
         others = rest;
-        keptSlots = kept;
+        keptSlots = kept | (stored.text().equals(writtenRoster) ? formerSlots & owned : 0);
+        formerSlots = 0;
+        writtenRoster = renewed.text();
         isStandby = standsBy;
         term = new Term(owned, lowest(owned & ~pinned, surplus), started + VALIDITY.toNanos());
         return true;
@@ -130,6 +137,7 @@ final class SlotLease {
 
     /** Begins a new term. The next renewal removes the old one, which tells the others that it publishes nothing any more. */
     void restart() {
+        formerSlots = term.owned();
         term = new Term(0, 0, 0);
         formerId = id;
         id = newId();

@@ -30,6 +30,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import java.sql.PreparedStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -337,6 +339,61 @@ class OrderedMessagesIT {
         });
 
         assertDelivered("first", "second");
+    }
+
+    @Test
+    void sendingLeavesTheLastGeneratedIdAndAnOpenResultAlone() {
+        ServiceDatabase database = database();
+        boolean isPostgres = DatabaseServer.isPostgres();
+        database.jdbc().execute("CREATE TABLE generated_id (id SERIAL, note INT)");
+        database.jdbc().update("INSERT INTO generated_id (note) VALUES (1), (2)");
+        instance(database).run(context -> {
+            JdbcTemplate jdbc =
+                    new JdbcTemplate(context.getBean(JdbcTemplate.class).getDataSource());
+
+            local(context, () -> {
+                jdbc.update("INSERT INTO generated_id (note) VALUES (3)");
+                send(context, "placed");
+                assertThat(jdbc.queryForObject(isPostgres ? "SELECT lastval()" : "SELECT LAST_INSERT_ID()", Long.class))
+                        .isEqualTo(3);
+            });
+            local(
+                    context,
+                    () -> jdbc.query(
+                            connection -> {
+                                PreparedStatement select =
+                                        connection.prepareStatement("SELECT note FROM generated_id ORDER BY id");
+                                select.setFetchSize(
+                                        connection.getMetaData().getDriverName().startsWith("MySQL")
+                                                ? Integer.MIN_VALUE
+                                                : 1);
+                                return select;
+                            },
+                            (RowCallbackHandler) row -> send(context, row.getString(1))));
+
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> broker.delivered.containsAll(List.of("placed", "1", "2", "3")));
+        });
+    }
+
+    @Test
+    void withdrawnFirstMessageBlocksNoOtherSender() {
+        instance(database()).run(context -> {
+            TransactionTemplate nested = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            local(context, () -> {
+                nested.executeWithoutResult(status -> {
+                    send(context, "withdrawn");
+                    status.setRollbackOnly();
+                });
+                send(context, "kept");
+                inBackground(new CompletableFuture<>(), () -> local(context, () -> send(context, "other")));
+                await().atMost(TestTimeout.LIMIT).until(() -> broker.delivered.contains("other"));
+            });
+
+            assertDelivered("other", "kept");
+        });
     }
 
     /** InnoDB chooses the transaction with fewer changes, and PostgreSQL the one that checks first. */
