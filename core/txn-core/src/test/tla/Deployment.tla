@@ -17,8 +17,7 @@
 (*                                                                                 *)
 (* Left out: hash collisions, the branches of duplicate deliveries (see            *)
 (* RemoteBranches), store checks that exceed the limit of votes, writes that the   *)
-(* standby lacks, reads that MySQL prepares on a replica, and instances of         *)
-(* releases that lack these rules.                                                 *)
+(* standby lacks, and instances of releases that lack these rules.                 *)
 (***********************************************************************************)
 EXTENDS FiniteSets, Naturals
 
@@ -41,7 +40,8 @@ CONSTANTS
 VARIABLES
     has,               \* the stores of each instance, which never change
     sees,              \* those that lead to the primary at present
-    role,              \* what each instance last learned about each store; "written" once it has prepared anything there
+    role,              \* what each instance last learned about each store
+    pending,           \* the stores in which the preparing instance has not seen its branch end
     level,
     fingerprint,       \* the identities that the vote names, or None
     branch,            \* the state of the call's work in each store
@@ -51,7 +51,7 @@ VARIABLES
     unacknowledged     \* the votes whose COMMIT the initiator still sends
 
 call == <<level, fingerprint>>
-vars == <<has, sees, role, call, branch, voters, remembers, decision, unacknowledged>>
+vars == <<has, sees, role, pending, call, branch, voters, remembers, decision, unacknowledged>>
 
 \* The instance that takes the call. Instances are interchangeable.
 Preparer == CHOOSE i \in Instances : TRUE
@@ -61,7 +61,8 @@ None == {<<"no", "fingerprint">>}
 TypeOK ==
     /\ has \in [Instances -> SUBSET Stores]
     /\ \A i \in Instances : sees[i] \subseteq has[i]
-    /\ role \in [Instances -> [Stores -> {"unidentified", "primary", "replica", "written"}]]
+    /\ role \in [Instances -> [Stores -> {"unidentified", "primary", "replica"}]]
+    /\ pending \subseteq Stores
     /\ level \in Levels
     /\ fingerprint = None \/ fingerprint \subseteq Stores \X {"unidentified", "primary", "replica"}
     /\ branch \in [Stores -> {"unused", "prepared", "committed", "rolledBack"}]
@@ -78,6 +79,7 @@ Init ==
     /\ has \in [Instances -> {stores \in SUBSET Stores : stores \ Replicas # {}}]
     /\ sees = [i \in Instances |-> has[i] \ Replicas]
     /\ role = [i \in Instances |-> AtStartup(i)]
+    /\ pending = {}
     /\ level \in Levels
     /\ fingerprint = None
     /\ branch = [s \in Stores |-> "unused"]
@@ -99,23 +101,24 @@ Finish(stores, state) == branch' = [s \in Stores |-> IF s \in Prepared(stores) T
 Switch(i, s) ==
     /\ s \in has[i] \cap FailingOver
     /\ sees' = [sees EXCEPT ![i] = IF s \in @ THEN @ \ {s} ELSE @ \cup {s}]
-    /\ UNCHANGED <<has, role, call, branch, voters, remembers, decision, unacknowledged>>
+    /\ UNCHANGED <<has, role, pending, call, branch, voters, remembers, decision, unacknowledged>>
 
-\* Every listing updates the role.
-List(i) == role' = [role EXCEPT ![i] = [s \in Stores |-> IF @[s] = "written" THEN "written" ELSE Observed(i, s)]]
+\* Every listing updates the role, and shows which branches have ended.
+List(i) ==
+    /\ role' = [role EXCEPT ![i] = [s \in Stores |-> Observed(i, s)]]
+    /\ pending' = IF i = Preparer THEN {s \in pending : s \notin sees[i] \/ branch'[s] = "prepared"} ELSE pending
 
-\* Only a store that can fail over needs the mark, which keeps the model small.
-Write(i, stores) ==
-    role' = [role EXCEPT ![i] = [s \in Stores |-> IF s \in stores \cap FailingOver THEN "written" ELSE @[s]]]
+\* Only a primary prepares.
+Write(i, stores) == role' = [role EXCEPT ![i] = [s \in Stores |-> IF s \in stores THEN "primary" ELSE @[s]]]
 
 OtherTransaction(i) ==
-    /\ Write(i, sees[i])
-    /\ UNCHANGED <<has, sees, call, branch, voters, remembers, decision, unacknowledged>>
+    /\ Write(i, sees[i] \cap FailingOver)
+    /\ UNCHANGED <<has, sees, pending, call, branch, voters, remembers, decision, unacknowledged>>
 
 Skipped(i) == has[i] \ sees[i]
 
-\* A listing from a replica fails, unless it is one of several stores and the instance has never prepared anything in it.
-CanList(i) == \A s \in Skipped(i) : Cardinality(has[i]) > 1 /\ role[i][s] # "written"
+\* A listing from a replica fails, unless it is one of several stores and the instance does not wait for its branch there.
+CanList(i) == \A s \in Skipped(i) : Cardinality(has[i]) > 1 /\ ~(i = Preparer /\ s \in pending)
 
 -----------------------------------------------------------------------------------
 \* The vote (RemoteBranches). The fingerprint is computed before the work, from roles that may be out of date.
@@ -126,8 +129,7 @@ TakenForReplicas(i) == {s \in has[i] : role[i][s] = "replica"}
 
 Fingerprint(i) ==
     IF ~Names(i) THEN None
-    ELSE {<<s, IF role[i][s] = "written" THEN "primary" ELSE role[i][s]>> :
-            s \in IF OmitsReplicas THEN has[i] \ TakenForReplicas(i) ELSE has[i]}
+    ELSE {<<s, role[i][s]>> : s \in IF OmitsReplicas THEN has[i] \ TakenForReplicas(i) ELSE has[i]}
 
 Vote ==
     /\ decision = "working"
@@ -136,6 +138,7 @@ Vote ==
         /\ branch' = [s \in Stores |-> IF s \notin used THEN "unused" ELSE IF stale THEN "rolledBack" ELSE "prepared"]
         /\ decision' = IF stale THEN "ABORT" ELSE "none"
         /\ Write(Preparer, used)
+        /\ pending' = IF stale THEN {} ELSE used
     /\ fingerprint' = Fingerprint(Preparer)
     /\ voters' = {Preparer}
     /\ unacknowledged' = IF level = 3 /\ Names(Preparer) THEN {"delivery", "check"} ELSE {"delivery"}
@@ -147,7 +150,7 @@ DuplicateVote(i) ==
     /\ "check" \in unacknowledged
     /\ Fingerprint(i) = fingerprint
     /\ voters' = voters \cup {i}
-    /\ UNCHANGED <<has, sees, role, call, branch, remembers, decision, unacknowledged>>
+    /\ UNCHANGED <<has, sees, role, pending, call, branch, remembers, decision, unacknowledged>>
 
 -----------------------------------------------------------------------------------
 \* The initiating service
@@ -155,13 +158,13 @@ DuplicateVote(i) ==
 Decide ==
     /\ decision = "none"
     /\ decision' = "COMMIT"
-    /\ UNCHANGED <<has, sees, role, call, branch, voters, remembers, unacknowledged>>
+    /\ UNCHANGED <<has, sees, role, pending, call, branch, voters, remembers, unacknowledged>>
 
 Collect ==
     /\ decision = "COMMIT"
     /\ unacknowledged = {}
     /\ decision' = "collected"
-    /\ UNCHANGED <<has, sees, role, call, branch, voters, remembers, unacknowledged>>
+    /\ UNCHANGED <<has, sees, role, pending, call, branch, voters, remembers, unacknowledged>>
 
 -----------------------------------------------------------------------------------
 \* The called service (BranchOrders and CommitEvidence)
@@ -205,16 +208,16 @@ Command(i) ==
 Check(i) ==
     /\ decision = "COMMIT"
     /\ "check" \in unacknowledged
+    /\ UNCHANGED <<has, sees, call, branch, voters, remembers, decision>>
     /\ List(i)
     /\ Acknowledge("check", AcknowledgesCheck(i))
-    /\ UNCHANGED <<has, sees, call, branch, voters, remembers, decision>>
 
 \* Recovery records ABORT unless decided. A collected COMMIT looks like no decision.
 Recover(i) ==
-    /\ List(i)
     /\ IF decision = "COMMIT"
        THEN Finish(sees[i], "committed") /\ Remember(i)
        ELSE Finish(sees[i], "rolledBack") /\ UNCHANGED remembers
+    /\ List(i)
     /\ decision' = IF decision = "none" /\ Prepared(sees[i]) # {} THEN "ABORT" ELSE decision
     /\ UNCHANGED <<has, sees, call, voters, unacknowledged>>
 
@@ -222,13 +225,14 @@ Restart(i) ==
     /\ voters' = voters \ {i}
     /\ remembers' = remembers \ {i}
     /\ role' = [role EXCEPT ![i] = AtStartup(i)]
+    /\ pending' = IF i = Preparer THEN {} ELSE pending
     /\ UNCHANGED <<has, sees, call, branch, decision, unacknowledged>>
 
 \* Bug: the copy's log has the same id and lacks the incarnation, so the copy's recovery rolls the branch back.
 CopyRecovers(s) ==
     /\ ~BindsIncarnation
     /\ Finish({s}, "rolledBack")
-    /\ UNCHANGED <<has, sees, role, call, voters, remembers, decision, unacknowledged>>
+    /\ UNCHANGED <<has, sees, role, pending, call, voters, remembers, decision, unacknowledged>>
 
 -----------------------------------------------------------------------------------
 Next ==
@@ -253,7 +257,7 @@ Atomicity ==
 WatcherSeesEnd ==
     /\ TookTheCall(Preparer)
     /\ Prepared(sees[Preparer]) = {}
-    /\ \A s \in Used \cap Skipped(Preparer) : role[Preparer][s] # "written" \/ "watch" \in TrustsReplica
+    /\ \A s \in Used \cap Skipped(Preparer) : s \notin pending \/ "watch" \in TrustsReplica
 
 CallbacksFollowBranches == WatcherSeesEnd => Prepared(Stores) = {}
 

@@ -3,7 +3,6 @@ package io.distlock.jdbc;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
@@ -12,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Waits for the synchronous standby of a PostgreSQL database. A commit whose wait was cancelled, or whose session was terminated, is visible
- * on the primary although the standby may lack it ({@code SyncRepWaitForLSN}). Does nothing on other databases. Thread-safe.
+ * on the primary although the standby may lack it ({@code SyncRepWaitForLSN}). Thread-safe.
  */
 public final class SynchronousStandby {
 
@@ -27,14 +26,15 @@ public final class SynchronousStandby {
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final AtomicBoolean hasReportedHiding = new AtomicBoolean();
 
-    /** Returns once the standby has every commit that is visible now. The connection must be in auto-commit mode. */
+    /**
+     * Returns once the standby has every commit that is visible now. Fails on a standby. The connection must be to PostgreSQL, and in
+     * auto-commit mode.
+     */
     public void await(Connection connection) throws SQLException {
-        if (!isPostgres(connection) || !isNeeded(connection)) {
-            return;
-        }
-        try (PreparedStatement write = connection.prepareStatement(WRITE)) {
-            AutoCommittedWrite.lock(write);
+        try {
+            write(connection);
         } catch (SQLException e) {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw e;
@@ -61,13 +61,35 @@ public final class SynchronousStandby {
         }
     }
 
-    /** A role that is read-only on the primary has committed nothing. On a standby, the write fails as it should. */
-    private static boolean isNeeded(Connection connection) throws SQLException {
+    /** Logs a warning, once, if this session would not learn that its wait for a standby was cancelled. */
+    public void warnIfCancellationIsHidden(Connection connection) throws SQLException {
+        if (hasReportedHiding.get() || !isPostgres(connection)) {
+            return;
+        }
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
-                        "SELECT CASE WHEN " + IS_CONFIGURED
-                                + " THEN current_setting('transaction_read_only') = 'off' OR pg_is_in_recovery() ELSE FALSE END")) {
-            return row.next() && row.getBoolean(1);
+                        "SELECT " + IS_CONFIGURED + " AND current_setting('client_min_messages', true) = 'error'")) {
+            if (row.next() && row.getBoolean(1) && !hasReportedHiding.getAndSet(true)) {
+                logger.log(
+                        Level.WARNING,
+                        "client_min_messages=error hides that a commit's wait for the synchronous standby was cancelled, so a failover"
+                                + " can split a transaction. Set it to warning for the role of the application");
+            }
+        }
+    }
+
+    /** Before a switchover, an administrator may have made transactions read-only by default. */
+    private static void write(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SET TRANSACTION READ WRITE; " + WRITE);
+            connection.commit();
+            requireConfirmed(connection);
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
         }
     }
 

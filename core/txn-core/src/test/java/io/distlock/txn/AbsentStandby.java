@@ -43,7 +43,12 @@ public final class AbsentStandby implements AutoCloseable {
 
     /** Its commits do not wait, so they stand for those that the standby has acknowledged. */
     public String acknowledgedUrl() {
-        return waitingUrl() + (waitingUrl().contains("?") ? "&" : "?") + "options=-c%20synchronous_commit=local";
+        return waitingUrlWith("synchronous_commit=local");
+    }
+
+    /** Adds a {@code name=value} setting to each session. */
+    public String waitingUrlWith(String setting) {
+        return waitingUrl() + (waitingUrl().contains("?") ? "&" : "?") + "options=-c%20" + setting;
     }
 
     public DataSource waiting() {

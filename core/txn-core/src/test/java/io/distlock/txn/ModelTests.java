@@ -46,10 +46,10 @@ class ModelTests {
             arguments("RemoteBranches_Progress", 2_000),
             arguments("ServiceLog_OneTransaction", 2_800),
             arguments("ServiceLog_Progress", 5_000),
-            arguments("Deployment_Failover", 24_000),
-            arguments("Deployment_OneCall", 7_900),
+            arguments("Deployment_Failover", 17_000),
+            arguments("Deployment_OneCall", 9_000),
             arguments("Deployment_PermanentReplica", 1_300),
-            arguments("Deployment_LateConnection", 87_000));
+            arguments("Deployment_LateConnection", 74_000));
 
     /** Configurations with one rule switched off, and the invariant that must be seen to break. */
     private static final List<Arguments> ALL_BROKEN = List.of(

@@ -3,7 +3,7 @@ package io.distlock.txn.engine;
 import io.distlock.txn.DistributedTransactionException;
 
 /**
- * A store leads to a read-only replica, and this process has never prepared a branch in it. It is either meant to be a replica, or its
+ * A store leads to a read-only replica, and this process has prepared none of the branches in question. It is either meant to be a replica, or its
  * database is failing over. Only the vote of a call tells which.
  */
 public final class ReplicaException extends DistributedTransactionException {

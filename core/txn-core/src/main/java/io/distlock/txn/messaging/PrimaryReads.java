@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SqlDialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -29,9 +30,8 @@ final class PrimaryReads {
     static String column(SqlDialect dialect) {
         String condition =
                 switch (dialect.platform()) {
-                    case "postgresql" -> "pg_is_in_recovery()";
-                    // As text, because newer versions of MariaDB have named values. Aurora sets only the second.
-                    case "mysql" -> "(CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only)";
+                    case "postgresql" -> "current_setting('transaction_read_only') = 'on'";
+                    case "mysql" -> ReplicaCheck.MYSQL_CONDITION;
                     default -> "FALSE";
                 };
         return condition + " AS " + COLUMN;

@@ -70,10 +70,9 @@ final class Stores {
         return digits(LongStream.of(hashesOfPrimaries()).sum());
     }
 
-    /** Whether the fingerprint omits the store of a participant as a replica, although it now leads to a primary. */
-    boolean omitPrimaryOf(String participant, BranchCalls calls) {
-        return replicaParticipants.contains(participant)
-                && calls.storeIdentity(participant).filter(Stores::isReplica).isEmpty();
+    /** Whether the fingerprint omits the store of a participant as a replica. */
+    boolean omit(String participant) {
+        return replicaParticipants.contains(participant);
     }
 
     /** Whether these include all the stores of an instance whose fingerprint starts with these digits. */

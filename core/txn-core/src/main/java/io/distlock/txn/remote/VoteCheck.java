@@ -37,7 +37,7 @@ final class VoteCheck {
         boolean namesStores =
                 work.storeCheck().isPresent() || !work.listedBranch().equals(work.branch());
         Optional<BranchId> omitted = work.ownBranches().stream()
-                .filter(branch -> stores.omitPrimaryOf(branch.participant(), calls))
+                .filter(branch -> stores.omit(branch.participant()))
                 .findFirst();
         if (!namesStores || omitted.isEmpty() || votes.get(0).vote() == Vote.ROLLBACK) {
             return CompletableFuture.completedFuture(votes);

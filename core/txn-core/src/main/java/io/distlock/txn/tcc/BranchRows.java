@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.BranchId;
@@ -138,6 +139,21 @@ final class BranchRows {
         }
     }
 
+    /**
+     * Fails on a replica, which can lack a row that has been acknowledged. Both queries lock nothing, but keep the transaction on the
+     * primary behind a proxy that splits reads from writes.
+     */
+    void requirePrimary(Connection connection) throws SQLException {
+        if (Isolation.platform(connection).equals("postgresql")) {
+            try (PreparedStatement lock =
+                    prepare(connection, "SELECT 1 FROM distlock_txn_branch WHERE FALSE FOR UPDATE")) {
+                lock.execute();
+            }
+        } else {
+            ReplicaCheck.requirePrimary(connection);
+        }
+    }
+
     /** Locks an existing row without waiting; false if another transaction has locked it, as with {@link #lockShared}. */
     boolean tryLock(Connection connection, BranchId branch) throws SQLException {
         return !Isolation.hasSharedLocks(connection)
@@ -238,6 +254,7 @@ final class BranchRows {
     /** Branches that still have to be finished, those that changed last at the end. */
     List<InDoubtBranch> open(Connection connection, String participant, int limit) {
         try (PreparedStatement select = prepare(connection, SELECT_OPEN)) {
+            requirePrimary(connection);
             select.setString(1, participant);
             return inDoubt(select, participant, limit);
         } catch (SQLException e) {
@@ -250,6 +267,7 @@ final class BranchRows {
             Connection connection, String participant, String log, Optional<BranchId> after, int limit) {
         String transaction = after.map(last -> last.transaction().toString()).orElse("");
         try (PreparedStatement select = prepare(connection, SELECT_OPEN_OF)) {
+            requirePrimary(connection);
             select.setString(1, participant);
             select.setString(2, log + "-%");
             select.setString(3, transaction);
@@ -285,6 +303,7 @@ final class BranchRows {
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
         BranchId committed = null;
         try (PreparedStatement select = prepare(connection, SELECT_BELOW)) {
+            requirePrimary(connection);
             select.setString(1, transaction.toString());
             select.setString(2, branch + ".%");
             try (ResultSet row = select.executeQuery()) {

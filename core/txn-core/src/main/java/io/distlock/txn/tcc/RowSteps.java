@@ -57,7 +57,13 @@ final class RowSteps {
     }
 
     Optional<BranchRow> find(BranchId branch) throws Exception {
-        return transactions.inTransaction(connection -> rows.findCommitted(connection, branch));
+        return transactions.inTransaction(connection -> {
+            Optional<BranchRow> row = rows.findCommitted(connection, branch);
+            if (row.isEmpty()) {
+                rows.requirePrimary(connection);
+            }
+            return row;
+        });
     }
 
     /** Makes an open branch CANCELLING if the guard allows it, or fences a missing one. Returns the resulting row. */

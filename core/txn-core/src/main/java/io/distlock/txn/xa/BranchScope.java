@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.ReplicaCheck;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,8 +12,6 @@ import java.sql.Statement;
  * Stateless.
  */
 final class BranchScope {
-
-    private static final int MYSQL_UNKNOWN_VARIABLE = 1193;
 
     private BranchScope() {}
 
@@ -26,7 +25,7 @@ final class BranchScope {
             row.next();
             return String.valueOf(row.getString(1));
         } catch (SQLException e) {
-            if (!isUnavailableFunction(e)) {
+            if (!ReplicaCheck.isUnavailableFunction(e)) {
                 throw e;
             }
             return String.valueOf(connection.getCatalog());
@@ -35,36 +34,5 @@ final class BranchScope {
 
     static boolean isPostgres(Connection connection) throws SQLException {
         return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
-    }
-
-    /** Whether the server is a read-only replica. It has the identity of its primary, but may not list what is prepared there. */
-    static boolean isReplica(Connection connection) throws SQLException {
-        return switch (connection.getMetaData().getDatabaseProductName()) {
-            case "PostgreSQL" -> isTrue(connection, "SELECT pg_is_in_recovery()");
-            // As text, because newer versions of MariaDB have named values. The locking clause makes a proxy that
-            // splits reads from writes choose the server that also gets the XA statements.
-            case "MySQL", "MariaDB" ->
-                isTrue(
-                        connection,
-                        "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only FROM DUAL FOR UPDATE");
-            default -> false;
-        };
-    }
-
-    private static boolean isTrue(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() && row.getBoolean(1);
-        } catch (SQLException e) {
-            if (!isUnavailableFunction(e) && e.getErrorCode() != MYSQL_UNKNOWN_VARIABLE) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /** A compatible product can lack the function (classes 42, 0A and XX), and an administrator can revoke it (class 42). */
-    private static boolean isUnavailableFunction(SQLException failure) {
-        return String.valueOf(failure.getSQLState()).matches("(42|0A|XX).*");
     }
 }

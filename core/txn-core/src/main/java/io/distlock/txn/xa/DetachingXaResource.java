@@ -1,6 +1,8 @@
 package io.distlock.txn.xa;
 
 import java.sql.Connection;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
 
 /**
  * The resource of a MySQL server with {@code xa_detach_on_prepare}, whose connection can return to the pool once its branch is prepared.
@@ -11,7 +13,25 @@ import java.sql.Connection;
  */
 final class DetachingXaResource extends MySqlStatements {
 
+    private final ReplicaBranches replica;
+
     DetachingXaResource(Connection connection) {
         super(connection);
+        this.replica = new ReplicaBranches(connection);
+    }
+
+    @Override
+    public void start(Xid xid, int flags) throws XAException {
+        replica.beforeStart(flags);
+        super.start(xid, flags);
+    }
+
+    @Override
+    public int prepare(Xid xid) throws XAException {
+        if (replica.isReadOnly()) {
+            rollback(xid);
+            return XA_RDONLY;
+        }
+        return super.prepare(xid);
     }
 }

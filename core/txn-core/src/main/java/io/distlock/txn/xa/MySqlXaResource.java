@@ -25,12 +25,14 @@ final class MySqlXaResource extends DelegatingXaResource {
 
     private final Connection connection;
     private final boolean isMariaDb;
+    private final ReplicaBranches replica;
     private boolean isAttached;
 
     private MySqlXaResource(Connection connection, XAResource driver, boolean isMariaDb) {
         super(driver);
         this.connection = connection;
         this.isMariaDb = isMariaDb;
+        this.replica = new ReplicaBranches(connection);
     }
 
     /** Returns the driver's resource unchanged unless the server is MySQL or MariaDB. */
@@ -48,7 +50,17 @@ final class MySqlXaResource extends DelegatingXaResource {
     }
 
     @Override
+    public void start(Xid xid, int flags) throws XAException {
+        replica.beforeStart(flags);
+        super.start(xid, flags);
+    }
+
+    @Override
     public int prepare(Xid xid) throws XAException {
+        if (replica.isReadOnly()) {
+            rollback(xid);
+            return XA_RDONLY;
+        }
         try {
             execute("SET @distlock_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = "
                     + PREPARED_IDLE_SECONDS);

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
@@ -190,6 +191,10 @@ public final class OutcomeMarkers {
         public BranchStatus outcome() throws Exception {
             return inSession(session -> {
                 if (exists(session, table, call)) {
+                    return BranchStatus.COMMITTED;
+                }
+                ReplicaCheck.requirePrimary(session);
+                if (exists(session, table, call)) { // the server may have been promoted since the first read
                     return BranchStatus.COMMITTED;
                 }
                 return location.isReachableFrom(session) ? BranchStatus.ROLLED_BACK : BranchStatus.UNKNOWN;

@@ -1,5 +1,7 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.ReplicaCheck;
+import io.distlock.jdbc.SynchronousStandby;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -21,9 +23,10 @@ final class PostgresListing extends DelegatingXaResource {
 
     /** One statement, because a pooler or proxy can send two to different servers. */
     private static final String QUERY =
-            "SELECT gid, (EXTRACT(EPOCH FROM clock_timestamp() - prepared) * 1000)::bigint, replica"
-                    + " FROM pg_is_in_recovery() replica LEFT JOIN pg_prepared_xacts ON database = current_database()"
-                    + " AND (gid LIKE '" + BranchXid.FORMAT_ID + "%' OR pg_has_role(current_user, owner, 'member'))";
+            "SELECT gid, (EXTRACT(EPOCH FROM clock_timestamp() - prepared) * 1000)::bigint, replica, synchronous"
+                    + " FROM (SELECT %s AS replica, " + SynchronousStandby.IS_CONFIGURED + " AS synchronous) server"
+                    + " LEFT JOIN pg_prepared_xacts ON database = current_database()"
+                    + " AND (gid LIKE '" + BranchXid.FORMAT_ID + "%%' OR pg_has_role(current_user, owner, 'member'))";
 
     private final Connection connection;
 
@@ -44,19 +47,21 @@ final class PostgresListing extends DelegatingXaResource {
     static XaListing read(Connection connection) throws XAException {
         List<Xid> listed = new ArrayList<>();
         boolean isFromReplica = false;
+        boolean hasStandby = false;
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(QUERY)) {
+                ResultSet row = statement.executeQuery(QUERY.formatted(ReplicaCheck.postgresCondition(connection)))) {
             while (row.next()) {
                 String name = row.getString(1);
                 if (name != null) {
                     parse(name, Duration.ofMillis(Math.max(0, row.getLong(2)))).ifPresent(listed::add);
                 }
                 isFromReplica = row.getBoolean(3);
+                hasStandby = row.getBoolean(4);
             }
         } catch (SQLException e) {
             throw (XAException) new XAException(XAException.XAER_RMERR).initCause(e);
         }
-        return new XaListing(listed, isFromReplica);
+        return new XaListing(listed, isFromReplica, hasStandby);
     }
 
     /** Reads the driver's name of a branch, {@code format_base64_base64}. Empty for transactions that were prepared without XA. */

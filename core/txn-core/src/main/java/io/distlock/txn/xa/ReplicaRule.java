@@ -7,100 +7,102 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the prepared branches of a participant, and fails if the answer comes from a replica.
+ * Lists the prepared branches of a participant, so that a missing branch has certainly ended. A replica's answer proves nothing, and the
+ * primary's answer counts only once its synchronous standby has the same commits.
  *
- * <p>An application can also have a data source that always leads to a replica. Nothing is prepared there, except for reads under JTA on
- * MySQL. As long as this process has prepared nothing on the primary, such a data source therefore does not fail recovery. Thread-safe.
+ * <p>An application can also have a data source that always leads to a replica. Nothing is prepared there, so it fails recovery only while
+ * this process waits for the end of a branch. Thread-safe.
  */
 final class ReplicaRule {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaRule.class);
 
     private final XaSessions sessions;
-    private final Set<BranchId> preparedOnReplica = ConcurrentHashMap.newKeySet();
+
+    /** The branches that this process has prepared, and has not seen end. */
+    private final Set<BranchId> pending = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean hasReported = new AtomicBoolean();
-    private volatile boolean hasPreparedOnPrimary;
 
     ReplicaRule(XaSessions sessions) {
         this.sessions = sessions;
     }
 
-    /** Notes a branch that has just been prepared. Blocks if the server was a replica at the last check. */
-    void prepared(BranchId branch) throws Exception {
-        if (!hasPreparedOnPrimary && sessions.ledToReplica() && isOnReplica(branch)) {
-            preparedOnReplica.add(branch);
-        } else {
-            hasPreparedOnPrimary = true;
-        }
-    }
-
-    /** Whether a replica may complete the branch. */
-    boolean wasPreparedOnReplica(BranchId branch) {
-        return preparedOnReplica.contains(branch);
+    void prepared(BranchId branch) {
+        pending.add(branch);
+        sessions.reachedPrimary();
     }
 
     void ended(BranchId branch) {
-        preparedOnReplica.remove(branch);
+        pending.remove(branch);
     }
 
-    /** Returns the name and the database, marked if this is a data source for a replica. */
+    /** Returns the name and the database, marked if the data source led to a replica at the last check. */
     String identity() {
-        return sessions.ledToReplica() && !hasPreparedOnPrimary ? replicaIdentity() : primaryIdentity();
+        return sessions.ledToReplica() ? replicaIdentity() : primaryIdentity();
     }
 
     /**
-     * Lists branches in order to conclude that those in question have ended if they are missing.
+     * Lists branches in order to conclude that those in question have ended if all of them are missing.
      *
      * @throws ReplicaException if the data source may be meant for a replica
      */
     List<Xid> list(Predicate<BranchId> inQuestion) throws Exception {
-        XaListing listing = sessions.list();
+        XaListing listing = listDurably(listed -> listed.stream().noneMatch(inQuestion));
         if (!listing.isFromReplica()) {
             return listing.branches();
         }
-        List<Xid> own = ownOnReplica(listing);
-        if (preparedOnReplica.stream().noneMatch(inQuestion)) {
-            throw new ReplicaException(String.valueOf(sessions.replicaFailure().getMessage()), replicaIdentity());
+        if (pending.stream().anyMatch(inQuestion)) {
+            throw sessions.replicaFailure();
         }
-        return own;
+        throw new ReplicaException(String.valueOf(sessions.replicaFailure().getMessage()), replicaIdentity());
     }
 
     /** Lists branches in order to complete them, or to learn that those of this process have ended. */
     List<Xid> listForRecovery() throws Exception {
-        XaListing listing = sessions.list();
+        List<BranchId> awaited = List.copyOf(pending);
+        XaListing listing = listDurably(listed -> !listed.containsAll(awaited));
         if (!listing.isFromReplica()) {
             hasReported.set(false);
             return listing.branches();
         }
-        List<Xid> own = ownOnReplica(listing);
+        if (!pending.isEmpty()) {
+            throw sessions.replicaFailure();
+        }
         if (!hasReported.getAndSet(true)) {
             log.warn(
                     "'{}' leads to a read-only replica, so the branches that are prepared on its primary cannot be listed or recovered."
                             + " If it is meant for a replica, name it in distlock.txn.xa.non-xa-data-sources",
                     sessions.name());
         }
-        return own;
+        return List.of();
     }
 
-    private List<Xid> ownOnReplica(XaListing listing) throws XAException {
-        if (hasPreparedOnPrimary) {
-            throw sessions.replicaFailure();
-        }
-        return preparedOnReplica.stream()
-                .flatMap(branch -> listing.branches().stream().filter(BranchXid.of(branch)::equals))
-                .toList();
-    }
-
-    /** A PostgreSQL standby lists nothing, and cannot prepare. */
-    private boolean isOnReplica(BranchId branch) throws Exception {
+    /**
+     * If the caller will rely on an absence, waits for the standby and lists again, because a pooler may have sent the wait to a promoted
+     * standby. The result then has the branches of both listings.
+     */
+    private XaListing listDurably(Predicate<Set<BranchId>> reliesOnAbsence) throws Exception {
+        List<BranchId> earlier = List.copyOf(pending);
         XaListing listing = sessions.list();
-        return listing.isFromReplica() && listing.branches().stream().anyMatch(BranchXid.of(branch)::equals);
+        if (listing.hasSynchronousStandby() && !listing.isFromReplica()) {
+            if (!reliesOnAbsence.test(listing.branchesOf(sessions.name()))) {
+                return listing;
+            }
+            sessions.awaitStandby();
+            listing = sessions.list().with(listing.branches());
+        }
+        if (!listing.isFromReplica()) {
+            earlier.stream()
+                    .filter(Predicate.not(listing.branchesOf(sessions.name())::contains))
+                    .forEach(pending::remove);
+        }
+        return listing;
     }
 
     private String primaryIdentity() {

@@ -287,7 +287,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     private void complete(BranchId branch, Order order) throws Exception {
-        sessions.call(branch, replicas.wasPreparedOnReplica(branch), in(order));
+        sessions.call(branch, in(order));
     }
 
     private void judgeCommit(BranchId branch, boolean isFirst, XAException answer) throws Exception {
@@ -299,7 +299,6 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
             if (isListed(branch)) {
                 throw error; // it is there after all: again
             }
-            sessions.awaitStandby();
             if (wasForcedToCommit(branch, error)) {
                 return;
             }
@@ -468,7 +467,6 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         }
         ours.removeIf(isBelow.negate());
         if (ours.isEmpty()) {
-            sessions.awaitStandby();
             forced.branchesOf(transaction).stream().filter(isBelow).forEach(ours::add);
         }
         ours.addAll(memory.completed(isBelow));
@@ -476,8 +474,8 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     /**
-     * {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. A data source in which this
-     * process has prepared nothing has another identity while it leads to a replica.
+     * {@inheritDoc} It consists of the name and, once a session has been opened, the identity of the database. A data source has another
+     * identity while it leads to a replica.
      */
     @Override
     public Optional<String> storeIdentity() {
@@ -491,11 +489,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
 
     private boolean isListed(BranchId branch) throws Exception {
         BranchXid wanted = BranchXid.of(branch);
-        boolean isListed = replicas.list(branch::equals).stream().anyMatch(wanted::equals);
-        if (!isListed) {
-            replicas.ended(branch);
-        }
-        return isListed;
+        return replicas.list(branch::equals).stream().anyMatch(wanted::equals);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.DatabaseWrites;
@@ -113,10 +114,8 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /**
      * Makes the call for a branch, until it is {@link #cutOff}. MySQL lets a read-only replica complete its copy of a branch, which leaves
      * the branch prepared on the primary and stops the replication.
-     *
-     * @param mayBeReplica whether the branch was prepared on a replica
      */
-    <T> T call(BranchId branch, boolean mayBeReplica, Call<T> call) throws Exception {
+    <T> T call(BranchId branch, Call<T> call) throws Exception {
         Ending ending = new Ending();
         endings.put(branch, ending);
         try {
@@ -127,7 +126,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
                 return call(
                         session -> {
                             boolean isSuspect = replica || onReplica.containsKey(session);
-                            if (isSuspect && !mayBeReplica && checkForReplica(session)) {
+                            if (isSuspect && checkForReplica(session)) {
                                 throw replicaFailure();
                             }
                             return call.on(session.resource());
@@ -229,6 +228,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         return replica;
     }
 
+    /** Records that a branch has just been prepared, which only a primary does. */
+    void reachedPrimary() {
+        replica = false;
+    }
+
     XAException replicaFailure() {
         return SqlXaResource.failure(
                 XAException.XAER_RMFAIL,
@@ -240,7 +244,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private boolean checkForReplica(XaSource.Session session) throws SQLException {
-        boolean isReplica = session instanceof XaSource.JdbcSession jdbc && BranchScope.isReplica(jdbc.connection());
+        boolean isReplica = session instanceof XaSource.JdbcSession jdbc && ReplicaCheck.isReplica(jdbc.connection());
         noteRole(session, isReplica);
         return isReplica;
     }
@@ -313,6 +317,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         try {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 scope = BranchScope.of(jdbc.connection());
+                standby.warnIfCancellationIsHidden(jdbc.connection());
             }
             var unused = checkForReplica(session);
             locate(session);

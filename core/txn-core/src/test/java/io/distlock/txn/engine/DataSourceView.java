@@ -2,11 +2,16 @@ package io.distlock.txn.engine;
 
 import io.distlock.simulation.Simulation;
 import io.distlock.simulation.VirtualProcess;
+import io.distlock.txn.BranchId;
 import io.distlock.txn.DistributedTransactionException;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.InDoubtBranch;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * A database as one life of an instance reaches it, which can be through a replica. Follows {@code ReplicaRule}, which blocks and therefore
@@ -18,8 +23,8 @@ final class DataSourceView {
     private final RemoteBug bug;
     private final VirtualProcess client;
     private final SimulatedParticipant database;
+    private final Set<BranchId> pending = new HashSet<>();
     private boolean ledToReplica;
-    private boolean hasPrepared;
 
     DataSourceView(RemoteWorld remote, VirtualProcess client, SimulatedParticipant database) {
         this.simulation = remote.world().simulation();
@@ -35,11 +40,18 @@ final class DataSourceView {
 
     /** Depends on the last listing, which may precede a promotion. */
     String identity() {
-        return ledToReplica && !hasPrepared ? replicaIdentity() : database.name;
+        return ledToReplica ? replicaIdentity() : database.name;
     }
 
-    void prepared() {
-        hasPrepared = true;
+    void prepared(BranchId branch) {
+        pending.add(branch);
+        ledToReplica = false;
+    }
+
+    void end(BranchId branch, BiConsumer<SimulatedParticipant, BranchId> command) {
+        requirePrimary();
+        command.accept(database, branch);
+        pending.remove(branch);
     }
 
     void requirePrimary() {
@@ -48,9 +60,9 @@ final class DataSourceView {
         }
     }
 
-    BranchesBelow below(Supplier<BranchesBelow> onPrimary) {
-        if (!listsFromReplica()) {
-            return onPrimary.get();
+    BranchesBelow below(TransactionId transaction, String branch) {
+        if (!listsFromReplica(one -> one.transaction().equals(transaction) && one.isBelow(branch))) {
+            return database.below(transaction, branch);
         }
         if (bug == RemoteBug.REPLICA_LISTS_NOTHING) {
             return new BranchesBelow(List.of(), false);
@@ -59,12 +71,16 @@ final class DataSourceView {
     }
 
     List<InDoubtBranch> inDoubt(int limit) {
-        return listsFromReplica() ? List.of() : database.inDoubt(limit);
+        return listsFromReplica(any -> true) ? List.of() : database.inDoubt(limit);
     }
 
-    private boolean listsFromReplica() {
+    private boolean listsFromReplica(Predicate<BranchId> inQuestion) {
         ledToReplica = database.leadsToReplica(client);
-        if (ledToReplica && hasPrepared && bug != RemoteBug.REPLICA_LISTS_NOTHING) {
+        if (!ledToReplica) {
+            pending.retainAll(database.inDoubt(Integer.MAX_VALUE).stream()
+                    .map(InDoubtBranch::branch)
+                    .toList());
+        } else if (pending.stream().anyMatch(inQuestion) && bug != RemoteBug.REPLICA_LISTS_NOTHING) {
             simulation.sometimes("listing from a replica failed");
             throw replicaFailure();
         }

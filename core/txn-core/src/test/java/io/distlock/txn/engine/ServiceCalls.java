@@ -99,8 +99,8 @@ final class ServiceCalls implements BranchCalls {
                         return null;
                     });
         }
-        CompletionStage<Void> told = local(branch.participant(), "commit", participant -> {
-            participant.commit(branch);
+        CompletionStage<Void> told = send(branch.participant(), "commit", view -> {
+            view.end(branch, SimulatedParticipant::commit);
             return null;
         });
         return remote.bug() == RemoteBug.ACKNOWLEDGED_BEFORE_BELOW ? CompletableFuture.completedFuture(null) : told;
@@ -109,8 +109,8 @@ final class ServiceCalls implements BranchCalls {
     @Override
     public CompletionStage<Void> rollback(BranchId branch) {
         return isLocal(branch.participant())
-                ? local(branch.participant(), "rollback", participant -> {
-                    participant.rollback(branch);
+                ? send(branch.participant(), "rollback", view -> {
+                    view.end(branch, SimulatedParticipant::rollback);
                     return null;
                 })
                 : orders.send(serviceOf(branch.participant()), participant -> {
@@ -142,10 +142,7 @@ final class ServiceCalls implements BranchCalls {
             return CompletableFuture.completedFuture(new BranchesBelow(List.of(), false));
         }
         return isLocal(participant)
-                ? send(
-                        participant,
-                        "below",
-                        view -> view.below(() -> view.database().below(transaction, branch)))
+                ? send(participant, "below", view -> view.below(transaction, branch))
                 : orders.send(serviceOf(participant), other -> other.below(transaction, branch));
     }
 
@@ -171,7 +168,7 @@ final class ServiceCalls implements BranchCalls {
 
     private <T> T noted(BranchId branch, boolean isPrepared, T vote) {
         if (isPrepared) {
-            view(branch.participant()).prepared();
+            view(branch.participant()).prepared(branch);
         }
         return vote;
     }

@@ -65,10 +65,10 @@ class ReplicaVoteTests {
     }
 
     @Test
-    void readThatIsPreparedOnAReplicaCommits() {
+    void callRollsBackAlsoIfTheStoreLeadsToAReplicaAgainAfterItsPrepare() {
         archive.isReplica = true;
 
-        assertThat(call(work -> work.enlist("archive"))).isInstanceOf(Outcome.Committed.class);
+        assertThat(call(work -> work.enlist("archive"))).isInstanceOf(Outcome.RolledBack.class);
     }
 
     @Test

@@ -11,11 +11,12 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.ParticipantCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.Vote;
+import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import javax.sql.XAConnection;
+import javax.transaction.xa.XAResource;
 
 /** Prepares one statement as a called service does, and closes its session. */
 final class PreparedCall {
@@ -31,22 +32,25 @@ final class PreparedCall {
     }
 
     static BranchId prepare(XaParticipant participant, String url, String sql) throws Exception {
+        return run(participant, url, sql, Vote.PREPARED);
+    }
+
+    static BranchId run(XaParticipant participant, String url, String sql, Vote expected) throws Exception {
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         Transaction call = new SubordinateTransaction(
                 CALL,
                 TransactionOptions.of("call").withTimeout(TestTimeout.NEVER),
                 new ParticipantCalls(List.of(participant), threads, threads, TestTimeout.NEVER),
                 System::nanoTime);
-        XAConnection session = DatabaseUrl.xaDataSource(url).getXAConnection();
-        try (Statement statement = session.getConnection().createStatement()) {
-            BranchId branch = participant
-                    .open(call, session.getXAResource(), broken -> {}, true)
-                    .id();
+        try (Connection connection = new UnpooledXaDataSource(DatabaseUrl.xaDataSource(url)).getConnection();
+                Statement statement = connection.createStatement()) {
+            XAResource resource = ((UnpooledXaDataSource.XaLink) connection).xaResource();
+            BranchId branch =
+                    participant.open(call, resource, broken -> {}, true).id();
             statement.execute(sql);
-            assertThat(participant.prepare(branch)).isEqualTo(Vote.PREPARED);
+            assertThat(participant.prepare(branch)).isEqualTo(expected);
             return branch;
         } finally {
-            session.close();
             threads.shutdownNow();
         }
     }

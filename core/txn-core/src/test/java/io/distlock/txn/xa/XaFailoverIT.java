@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.ReplicatedDatabase;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.spi.Vote;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -63,6 +66,55 @@ class XaFailoverIT {
 
         assertThat(other.inDoubt(10)).isEmpty();
         assertThat(other.storeIdentity().orElseThrow()).endsWith("(replica)");
+    }
+
+    @Test
+    void dataSourceThatLedToThePrimaryEarlierCanLeadToAReplica() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        voter.commit(PreparedCall.prepare(voter, database.jdbcUrl(), "INSERT INTO entry VALUES (1)"));
+
+        database.routeToStandby();
+
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(voter::probe);
+        assertThat(voter.inDoubt(10)).isEmpty();
+    }
+
+    @Test
+    void writeOnThePrimaryIsNotCompletedThroughTheReplica() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        database.routeToStandby();
+        voter.probe();
+
+        BranchId branch = PreparedCall.prepare(voter, database.writable().jdbcUrl(), "INSERT INTO entry VALUES (1)");
+        database.awaitStandby();
+
+        assertThatException().isThrownBy(() -> voter.commit(branch)).withMessageContaining("replica");
+    }
+
+    @Test
+    void readOnAReplicaLeavesNothingPrepared() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        database.awaitStandby();
+        Vote vote = DatabaseServer.isPostgres() ? Vote.ROLLBACK : Vote.READ_ONLY; // a standby refuses to prepare
+
+        PreparedCall.run(voter, database.standby().jdbcUrl(), "SELECT * FROM entry", vote);
+
+        assertThat(database.standby().preparedTransactions()).isZero();
+    }
+
+    @Test
+    void replicaDoesNotReportARollbackForAMissingMarker() throws Exception {
+        OutcomeMarkers.Marker marker = new OutcomeMarkers(
+                        voter, DatabaseUrl.dataSource(database.jdbcUrl())::getConnection, true)
+                .write(PreparedCall.CALL)
+                .orElseThrow();
+        marker.delete(); // stands for a commit that the replica has not applied
+        database.awaitStandby();
+
+        database.routeToStandby();
+
+        await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(voter::probe);
+        assertThatException().isThrownBy(marker::outcome).withMessageContaining("replica");
     }
 
     private void execute(String sql) throws SQLException {
