@@ -69,6 +69,9 @@ final class LocksTogether {
         if (!RedisFailures.isCrossSlot(failure)) {
             return false;
         }
+        if (RedisFailures.isUnprobed(failure)) {
+            return true;
+        }
         connections.groupBySlot();
         return !arePossible(keys);
     }

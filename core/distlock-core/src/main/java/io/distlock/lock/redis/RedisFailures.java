@@ -26,6 +26,10 @@ final class RedisFailures {
     private static final Pattern CROSS_SLOT =
             code("CROSSSLOT|keys must (?:be )?in same slot|belong to same hashslot|multiple hash slots");
 
+    /** Replaces the reply to a script for several locks while the key space cannot be probed. */
+    static final String UNPROBED = "CROSSSLOT The servers of these locks are unknown";
+
+    private static final Pattern NOT_PROBED = code(UNPROBED);
     private static final Pattern READ_ONLY = code("READONLY");
 
     private static final Pattern NO_PERMISSION = code("NOPERM");
@@ -122,6 +126,11 @@ final class RedisFailures {
     /** Whether the server refused keys of several slots in one command, or the client did. */
     static boolean isCrossSlot(Throwable failure) {
         return has(failure, CROSS_SLOT);
+    }
+
+    /** Whether the client refused locks of several slots for now. */
+    static boolean isUnprobed(Throwable failure) {
+        return has(failure, NOT_PROBED);
     }
 
     /** Whether the server is a replica and refused to write. */

@@ -156,15 +156,18 @@ final class ScriptQueue {
             return sendAlone(first);
         }
         if (alone && groups.isSplit()) {
-            return groups.isOne(first.script().keys()) ? sendAlone(first) : reject(first);
+            return groups.isOne(first.script().keys())
+                    ? sendAlone(first)
+                    : reject(first, "CROSSSLOT These locks may be on different servers");
         }
         if (probed.isExpired()) {
             putBack(next);
             return probe(first);
         }
         if (probed.hasFailed() && first.script().script().equals(LuaScript.ACQUIRE_TOGETHER)) {
-            groups.splitByLock(); // a proxy with an unavailable shard would grant that shard's locks again
-            return reject(first);
+            return reject(
+                    first,
+                    RedisFailures.UNPROBED); // a proxy with an unavailable shard would grant that shard's locks again
         }
         return alone
                 ? sendAlone(first)
@@ -175,11 +178,9 @@ final class ScriptQueue {
         return observe(queued.script().script(), queued.sendAlone(node));
     }
 
-    /** Responds as a cluster does, so that the caller sends its locks separately. */
-    private static CompletableFuture<Boolean> reject(QueuedScript queued) {
-        queued.reply()
-                .completeExceptionally(
-                        new RedisCommandExecutionException("CROSSSLOT These locks may be on different servers"));
+    /** Responds with an error that makes the caller send its locks separately. */
+    private static CompletableFuture<Boolean> reject(QueuedScript queued, String error) {
+        queued.reply().completeExceptionally(new RedisCommandExecutionException(error));
         return PROCEED;
     }
 

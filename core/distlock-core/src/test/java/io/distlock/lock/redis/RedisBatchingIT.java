@@ -354,6 +354,7 @@ class RedisBatchingIT {
         nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
         assertThat(answers(inOneTurn(2, this::release))).containsOnly(ReleaseOutcome.NOT_HELD);
         redis.command("CONFIG", "SET", "maxmemory", "0");
+        answer(store.acquireTogether(List.of(command(100, OWNER), command(101, OWNER))));
         nanos.addAndGet(ProbeResult.MAX_AGE.toNanos());
         redis.command("CONFIG", "RESETSTAT");
 
