@@ -261,7 +261,6 @@ final class LaneSource implements MessageSource {
         List.copyOf(busy.values()).forEach(this::release);
         ended.clear();
         resting.clear();
-        late.termEnded();
         staleReads.leaseLost();
         known = 0;
         abortedNanos = null;

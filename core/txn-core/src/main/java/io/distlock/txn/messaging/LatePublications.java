@@ -192,11 +192,6 @@ final class LatePublications {
         return watch.isDue;
     }
 
-    /** The next term finds the former owners again. Its first renewal decides which lanes to {@link #keep}. */
-    void termEnded() {
-        takeovers.clear();
-    }
-
     private int slotsWith(Predicate<Watch> condition) {
         return lanes.entrySet().stream()
                 .filter(lane -> condition.test(lane.getValue()))

@@ -23,6 +23,7 @@ final class LocalLaneMessages implements LocalMessages {
     private final MessageBuffer buffer;
     private final Set<Long> lanes = new LinkedHashSet<>();
     private final long markId;
+    private boolean needsMark;
     private boolean isMarked;
 
     LocalLaneMessages(MessageTable table, String tableName, MessageRelay relay, BranchId branch) {
@@ -36,15 +37,20 @@ final class LocalLaneMessages implements LocalMessages {
     }
 
     @Override
-    public String add(Connection connection, Function<String, StoredMessage> serializer) throws SQLException {
+    public String add(Connection connection, Function<String, StoredMessage> serializer) {
         StoredMessage message = serializer.apply(buffer.nextId());
         MessageLine line = MessageLine.of(message);
-        if (buffer.isEmpty()) {
-            isMarked =
-                    table.mark(connection, tableName, branch, markId); // a savepoint may have removed an earlier mark
-        }
+        needsMark |= buffer.isEmpty(); // a savepoint may have removed an earlier mark
         buffer.add(line);
         return message.id();
+    }
+
+    @Override
+    public void guard(Connection connection) throws SQLException {
+        if (needsMark && !buffer.isEmpty()) {
+            needsMark = false;
+            isMarked = table.mark(connection, tableName, branch, markId);
+        }
     }
 
     @Override

@@ -13,6 +13,9 @@ public interface LocalMessages {
     /** Adds the message that the serializer makes for an id, and returns that id. It may stay in memory until {@link #write}. */
     String add(Connection connection, Function<String, StoredMessage> serializer) throws SQLException;
 
+    /** Makes {@link #write} fail if the database ends the transaction before then. Does nothing if that has been done for its messages. */
+    default void guard(Connection connection) throws SQLException {}
+
     /** Removes a message because the transaction has rolled back to a savepoint before it. */
     void withdraw(String id);
 

@@ -24,11 +24,6 @@ final class SlotLease {
     private String formerId = "";
     private boolean isStandby;
     private int keptSlots;
-
-    /** The slots of a lost term, until the next renewal. */
-    private int formerSlots;
-
-    private String writtenRoster = "";
     private Roster others = new Roster(List.of());
     private volatile Term term = new Term(0, 0, 0);
 
@@ -127,9 +122,7 @@ final class SlotLease {
         // Standby is announced one renewal ahead, so that the others are already polling when the slots become free.
         int surplus = beginsStandby ? 0 : Integer.bitCount(owned) - share;
         others = rest;
-        keptSlots = kept | (stored.text().equals(writtenRoster) ? formerSlots & owned : 0);
-        formerSlots = 0;
-        writtenRoster = renewed.text();
+        keptSlots = kept | (owned & untakenSlots(stored));
         isStandby = standsBy;
         term = new Term(owned, lowest(owned & ~pinned, surplus), started + VALIDITY.toNanos());
         return true;
@@ -137,7 +130,6 @@ final class SlotLease {
 
     /** Begins a new term. The next renewal removes the old one, which tells the others that it publishes nothing any more. */
     void restart() {
-        formerSlots = term.owned();
         term = new Term(0, 0, 0);
         formerId = id;
         id = newId();
@@ -150,6 +142,14 @@ final class SlotLease {
         return store.replaceRoster(
                 stored.revision(),
                 Roster.parse(stored.text()).without(id).without(formerId).text());
+    }
+
+    /** The slots of a lost term whose expiry no other instance has recorded, as it would before taking them. */
+    private int untakenSlots(MessageStore.StoredRoster stored) {
+        return Roster.parse(stored.text()).live().stream()
+                .filter(member -> member.id().equals(formerId))
+                .mapToInt(Roster.Member::slots)
+                .sum();
     }
 
     private boolean hasExpired(Term current) {

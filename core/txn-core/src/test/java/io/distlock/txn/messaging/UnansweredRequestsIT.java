@@ -60,6 +60,9 @@ class UnansweredRequestsIT extends RelayFixture {
             virtualNanos += WITHOUT_DATABASE.toNanos();
         }
 
+        execute("UPDATE distlock_txn_relay SET members = CONCAT(members, 'lost 00000000000000aa %s 0\n')"
+                .formatted("0".repeat(32))); // as another instance's renewal
+
         published.addAll(kafka.inNetwork);
         runMinutes(1, relay);
 

@@ -43,15 +43,14 @@ final class CommitHooks implements BeanPostProcessor {
         private final @Nullable ConnectionHolder holder;
 
         private final Map<Object, Runnable> actions = new LinkedHashMap<>();
+        private final List<TransactionExecution> nested = new ArrayList<>(0);
+        private @Nullable Runnable afterNested;
         private boolean needsFlush;
         private boolean isCommitting;
 
         Running(DefaultTransactionStatus status) {
             this.status = status;
-            this.holder =
-                    status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc && jdbc.hasConnectionHolder()
-                            ? jdbc.getConnectionHolder()
-                            : null;
+            this.holder = holderOf(status);
         }
 
         boolean add(Object key, Runnable action, boolean afterFlush) {
@@ -129,6 +128,28 @@ final class CommitHooks implements BeanPostProcessor {
         return !transactions.isEmpty() && transactions.get(0).add(key, action, true);
     }
 
+    /** Runs an action now, or once the nested transactions of a connection have committed. If they roll back, it is dropped. */
+    void outsideNested(ConnectionHolder holder, Runnable action) {
+        Running transaction = of(holder);
+        if (transaction == null || transaction.nested.isEmpty()) {
+            action.run();
+        } else {
+            transaction.afterNested = action;
+        }
+    }
+
+    private static @Nullable ConnectionHolder holderOf(DefaultTransactionStatus status) {
+        return status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc && jdbc.hasConnectionHolder()
+                ? jdbc.getConnectionHolder()
+                : null;
+    }
+
+    private @Nullable Running enclosing(TransactionExecution execution) {
+        ConnectionHolder holder =
+                execution.isNested() && execution instanceof DefaultTransactionStatus status ? holderOf(status) : null;
+        return holder == null ? null : of(holder);
+    }
+
     private @Nullable Running of(ConnectionHolder holder) {
         for (Running transaction : transactions()) {
             if (holder.equals(transaction.holder)) {
@@ -165,6 +186,10 @@ final class CommitHooks implements BeanPostProcessor {
                 }
                 transactions.push(new Running(status));
             }
+            Running outer = failure == null ? enclosing(execution) : null;
+            if (outer != null) {
+                outer.nested.add(execution);
+            }
         }
 
         @Override
@@ -178,15 +203,23 @@ final class CommitHooks implements BeanPostProcessor {
 
         @Override
         public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
-            ended(execution);
+            ended(execution, failure == null);
         }
 
         @Override
         public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-            ended(execution);
+            ended(execution, false);
         }
 
-        private void ended(TransactionExecution execution) {
+        private void ended(TransactionExecution execution, boolean hasCommitted) {
+            Running outer = enclosing(execution);
+            if (outer != null && outer.nested.remove(execution) && outer.nested.isEmpty()) {
+                Runnable action = outer.afterNested;
+                outer.afterNested = null;
+                if (action != null && hasCommitted) {
+                    action.run();
+                }
+            }
             Deque<Running> transactions = running.get();
             if (transactions != null) {
                 transactions.removeIf(one -> execution.equals(one.status) || one.status.isCompleted());

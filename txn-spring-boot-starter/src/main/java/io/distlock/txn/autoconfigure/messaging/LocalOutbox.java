@@ -160,7 +160,7 @@ final class LocalOutbox {
     }
 
     /** Completes the rows before the commit, and starts the delivery after it. Confined to the thread of its transaction. */
-    private static final class Completion implements TransactionSynchronization, Runnable {
+    private final class Completion implements TransactionSynchronization, Runnable {
 
         private final LocalMessages messages;
         private final ConnectionHolder holder;
@@ -180,11 +180,21 @@ final class LocalOutbox {
             String id = messages.add(holder.getConnection(), serializer);
             if (awaitsWrite) {
                 withdrawal.add(id);
+                hooks.outsideNested(
+                        holder, this::guard); // InnoDB keeps a gap lock for an insert that a savepoint undoes
             } else {
                 run();
             }
             hasUncommitted = true;
             return id;
+        }
+
+        private void guard() {
+            try {
+                messages.guard(holder.getConnection());
+            } catch (SQLException e) {
+                throw notStored(e);
+            }
         }
 
         /** Writes the messages. */

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -112,14 +114,21 @@ class OrderedMessagesIT {
 
     /** InnoDB rolls the victim back, and runs its later statements in a new transaction. */
     @ParameterizedTest
-    @ValueSource(strings = {"distlock.txn.xa.enabled=false", "distlock.txn.services=orders"})
-    void victimOfAnIgnoredDeadlockSendsNothing(String mode) {
+    @CsvSource({
+        "distlock.txn.xa.enabled=false, REQUIRED",
+        "distlock.txn.xa.enabled=false, NESTED",
+        "distlock.txn.services=orders, REQUIRED"
+    })
+    void victimOfAnIgnoredDeadlockSendsNothing(String mode, Propagation ofSender) {
         ServiceDatabase database = database();
         database.jdbc().execute("INSERT INTO ordered_stock VALUES (2, 0)");
         instance(database).withPropertyValues(mode).run(context -> {
             assertThatExceptionOfType(RuntimeException.class)
                     .isThrownBy(() -> local(context, () -> {
-                        send(context, "victim");
+                        TransactionTemplate sender =
+                                new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                        sender.setPropagationBehavior(ofSender.value());
+                        sender.executeWithoutResult(status -> send(context, "victim"));
                         loseDeadlock(context);
                     }));
             local(context, () -> send(context, "later"));
@@ -383,6 +392,7 @@ class OrderedMessagesIT {
             nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
 
             local(context, () -> {
+                context.getBean(JdbcTemplate.class).update(LOCK_ROW);
                 nested.executeWithoutResult(status -> {
                     send(context, "withdrawn");
                     status.setRollbackOnly();
