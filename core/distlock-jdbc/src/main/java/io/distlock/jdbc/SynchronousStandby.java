@@ -23,6 +23,9 @@ public final class SynchronousStandby {
     /** Only a commit that has written waits. This write needs no table, leaves nothing behind, and is invisible to logical decoding. */
     private static final String WRITE = "SELECT lo_unlink(lo_create(0))";
 
+    /** A backend keeps waiting after its client has gone, so the wait is cancelled before a network timeout. */
+    private static final int WAIT_SECONDS = 10;
+
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -80,16 +83,18 @@ public final class SynchronousStandby {
 
     /** Before a switchover, an administrator may have made transactions read-only by default. */
     private static void write(Connection connection) throws SQLException {
-        connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET TRANSACTION READ WRITE; " + WRITE);
-            connection.commit();
-            requireConfirmed(connection);
-        } finally {
-            if (!connection.isClosed()) {
-                connection.rollback();
-                connection.setAutoCommit(true);
+            statement.setQueryTimeout(WAIT_SECONDS);
+            long start = System.nanoTime();
+            try {
+                statement.execute("BEGIN READ WRITE; " + WRITE + "; COMMIT");
+            } catch (SQLException e) {
+                if (!connection.isClosed()) {
+                    statement.execute("ROLLBACK");
+                }
+                throw e;
             }
+            AutoCommittedWrite.requireConfirmed(statement, start);
         }
     }
 

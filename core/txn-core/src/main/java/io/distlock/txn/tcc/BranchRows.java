@@ -140,14 +140,13 @@ final class BranchRows {
     }
 
     /**
-     * Fails on a replica, which can lack a row that has been acknowledged. Both queries lock nothing, but keep the transaction on the
-     * primary behind a proxy that splits reads from writes.
+     * Fails on a replica, which can lack a row that has been acknowledged. Both statements also keep the transaction on the primary behind
+     * a proxy that splits reads from writes. Call it before the first query.
      */
     void requirePrimary(Connection connection) throws SQLException {
         if (Isolation.platform(connection).equals("postgresql")) {
-            try (PreparedStatement lock =
-                    prepare(connection, "SELECT 1 FROM distlock_txn_branch WHERE FALSE FOR UPDATE")) {
-                lock.execute();
+            try (PreparedStatement mode = prepare(connection, "SET TRANSACTION READ WRITE")) {
+                mode.execute();
             }
         } else {
             ReplicaCheck.requirePrimary(connection);

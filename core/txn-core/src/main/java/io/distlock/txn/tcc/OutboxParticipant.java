@@ -125,7 +125,7 @@ public abstract class OutboxParticipant implements TransactionParticipant {
 
     @Override
     public final BranchStatus status(BranchId branch) throws Exception {
-        return steps.find(branch).map(row -> row.state().status()).orElse(BranchStatus.UNKNOWN);
+        return steps.status(branch);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distlock.txn.tcc;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.tcc.LocalTransactions.LocalWork;
 import java.util.Optional;
@@ -57,12 +58,20 @@ final class RowSteps {
     }
 
     Optional<BranchRow> find(BranchId branch) throws Exception {
+        return transactions.inTransaction(connection -> rows.findCommitted(connection, branch));
+    }
+
+    /** Returns a status that survives a failover. */
+    BranchStatus status(BranchId branch) throws Exception {
         return transactions.inTransaction(connection -> {
-            Optional<BranchRow> row = rows.findCommitted(connection, branch);
-            if (row.isEmpty()) {
-                rows.requirePrimary(connection);
+            rows.requirePrimary(connection);
+            BranchStatus status = rows.findCommitted(connection, branch)
+                    .map(row -> row.state().status())
+                    .orElse(BranchStatus.UNKNOWN);
+            if (status == BranchStatus.COMMITTED) {
+                rows.awaitStandby(connection, branch);
             }
-            return row;
+            return status;
         });
     }
 

@@ -125,7 +125,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
     @Override
     public BranchStatus status(BranchId branch) throws Exception {
         requireMine(branch);
-        return steps.find(branch).map(row -> row.state().status()).orElse(BranchStatus.UNKNOWN);
+        return steps.status(branch);
     }
 
     @Override

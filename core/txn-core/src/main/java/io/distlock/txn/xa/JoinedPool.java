@@ -36,7 +36,8 @@ public final class JoinedPool {
             Connection connection = connections.call();
             try {
                 connection.setAutoCommit(true);
-                return new Session(connection, PlainSession.of(PlainSession.physicalOf(connection)));
+                Connection physical = PlainSession.physicalOf(connection);
+                return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
             } catch (SQLException | RuntimeException e) {
                 connection.close();
                 throw e;
@@ -66,7 +67,13 @@ public final class JoinedPool {
         return session;
     }
 
-    private record Session(Connection pooled, PlainSession plain) implements XaSource.JdbcSession {
+    /** @param networkTimeout that of the driver's connection when it was borrowed */
+    record Session(Connection pooled, PlainSession plain, int networkTimeout) implements XaSource.JdbcSession {
+
+        /** Makes the pool replace the connection. */
+        void discard() {
+            plain.discard(pooled);
+        }
 
         @Override
         public XAResource resource() {
@@ -90,7 +97,11 @@ public final class JoinedPool {
 
         @Override
         public void close() throws SQLException {
-            pooled.close();
+            try (pooled) {
+                if (!plain.physical().isClosed()) {
+                    plain.physical().setNetworkTimeout(Runnable::run, networkTimeout);
+                }
+            }
         }
     }
 }

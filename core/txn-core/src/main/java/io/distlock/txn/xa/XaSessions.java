@@ -4,8 +4,9 @@ import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.DatabaseWrites;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     /** A session with a replica is replaced soon, because the address may lead to a new primary by then. */
     private static final long REPLICA_SESSION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Ends a call to a server that has vanished without closing its connections. Applies unless the driver has its own timeout. */
+    private static final int NETWORK_TIMEOUT_MILLIS = 20_000;
 
     private final String name;
     private final XaSource source;
@@ -142,6 +147,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     private <T> T call(SessionCall<T> call, Ending ending) throws Exception {
         XaSource.Session session = take();
+        long startNanos = nanoTime.getAsLong();
         boolean usable = false;
         try {
             ending.begin(session);
@@ -157,6 +163,9 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
                 giveBack(session);
             } else {
                 close(session);
+                if (TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos) >= NETWORK_TIMEOUT_MILLIS) {
+                    closeIdle(each -> true); // they lead to the same server
+                }
             }
         }
     }
@@ -209,13 +218,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /** Closes sessions that nobody has needed for a while. */
     void closeIdle() {
         long now = nanoTime.getAsLong();
-        List<Idle> old = new ArrayList<>();
-        for (Idle each : idle) {
-            if (closed || now - each.since() > options.idleTimeout().toNanos()) {
-                old.add(each);
-            }
-        }
-        old.stream().filter(idle::remove).forEach(each -> close(each.session()));
+        closeIdle(each -> closed || now - each.since() > options.idleTimeout().toNanos());
+    }
+
+    private void closeIdle(Predicate<Idle> filter) {
+        List.copyOf(idle).stream().filter(filter).filter(idle::remove).forEach(each -> close(each.session()));
     }
 
     /** Returns the {@link BranchScope} of the newest session. Empty before the first session, and for resources other than databases. */
@@ -316,6 +323,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         XaSource.Session session = source.open();
         try {
             if (session instanceof XaSource.JdbcSession jdbc) {
+                limitWaits(jdbc.connection());
                 scope = BranchScope.of(jdbc.connection());
                 standby.warnIfCancellationIsHidden(jdbc.connection());
             }
@@ -325,6 +333,16 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         } catch (SQLException | RuntimeException e) {
             close(session);
             throw e;
+        }
+    }
+
+    private static void limitWaits(Connection connection) throws SQLException {
+        try {
+            if (connection.getNetworkTimeout() == 0) {
+                connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+            }
+        } catch (SQLFeatureNotSupportedException e) {
+            log.debug("The driver has no network timeout", e);
         }
     }
 
@@ -341,9 +359,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private void close(XaSource.Session session) {
-        onReplica.remove(session);
-        try {
-            session.close();
+        boolean ledToReplica = onReplica.remove(session) != null;
+        try (session) {
+            if (ledToReplica && session instanceof JoinedPool.Session pooled) {
+                pooled.discard(); // its pool would hand it out again
+            }
         } catch (Exception e) {
             log.debug("A session with '{}' did not close cleanly", name, e);
         }

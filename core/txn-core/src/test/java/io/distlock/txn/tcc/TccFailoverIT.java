@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag("failover")
 class TccFailoverIT {
 
+    private static final String ON_REPLICA = "(?s).*(during recovery|read-only replica).*";
+
     @Test
     void standbyThatLacksATryDoesNotReportItsAbsence() throws Exception {
         try (ReplicatedDatabase database = ReplicatedDatabase.asynchronous()) {
@@ -39,12 +41,12 @@ class TccFailoverIT {
             String log = branch.transaction().log();
             assertThatException()
                     .isThrownBy(() -> participant.below(branch.transaction(), "1.7"))
-                    .withMessageContaining("read-only");
-            assertThatException().isThrownBy(() -> participant.inDoubt(10)).withMessageContaining("read-only");
+                    .withMessageMatching(ON_REPLICA);
+            assertThatException().isThrownBy(() -> participant.inDoubt(10)).withMessageMatching(ON_REPLICA);
             assertThatException()
                     .isThrownBy(() -> participant.inDoubt(log, Optional.empty(), 10))
-                    .withMessageContaining("read-only");
-            assertThatException().isThrownBy(() -> participant.status(branch)).withMessageContaining("read-only");
+                    .withMessageMatching(ON_REPLICA);
+            assertThatException().isThrownBy(() -> participant.status(branch)).withMessageMatching(ON_REPLICA);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.distlock.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.devservers.DatabaseUrl;
 import io.distlock.txn.AbsentStandby;
 import io.distlock.txn.AbsentStandby.Interruption;
 import io.distlock.txn.BranchId;
@@ -10,6 +11,7 @@ import io.distlock.txn.spi.TransactionParticipant;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,7 +49,16 @@ class UnreplicatedConfirmIT {
         assertThat(database.stateOf(branch)).contains(BranchState.CONFIRMED);
         primary.assertNotConfirmed(interruption, () -> waiting.commit(branch));
         primary.assertNotConfirmed(interruption, () -> waiting.below(branch.transaction(), "1.7"));
+        primary.assertNotConfirmed(interruption, () -> waiting.status(branch));
         acknowledged.participants().get(0).commit(branch);
+    }
+
+    @Test
+    void primaryThatIsReadOnlyByDefaultListsItsBranches() throws Exception {
+        DataSource fenced = DatabaseUrl.dataSource(primary.waitingUrlWith("default_transaction_read_only=on"));
+
+        assertThat(instance(Fence.LOCAL_TX, fenced).participants().get(0).inDoubt(10))
+                .isEmpty();
     }
 
     private static TccBean instance(Fence fence, DataSource dataSource) {

@@ -3,18 +3,23 @@ package io.distlock.txn.xa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.ReplicatedDatabase;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.spi.Vote;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,6 +120,38 @@ class XaFailoverIT {
 
         await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(voter::probe);
         assertThatException().isThrownBy(marker::outcome).withMessageContaining("replica");
+    }
+
+    @Test
+    void callToAPrimaryThatVanishesSilentlyEnds() throws Exception {
+        voter.probe();
+
+        database.isolatePrimary();
+
+        assertTimeoutPreemptively(TestTimeout.LIMIT, () -> assertThatException().isThrownBy(voter::probe));
+    }
+
+    @Test
+    void pooledSessionWithAReplicaIsReplaced() throws Exception {
+        execute("CREATE TABLE entry (id int)");
+        BranchId branch = PreparedCall.prepare(voter, database.jdbcUrl(), "INSERT INTO entry VALUES (1)");
+        AtomicReference<DataSource> address =
+                new AtomicReference<>(database.standby().dataSource());
+        try (HikariDataSource pool = new HikariDataSource();
+                XaParticipant pooled = new XaParticipant(
+                        "stock", JoinedPool.sessionsOf(pool::getConnection), XaOptions.defaults(), System::nanoTime)) {
+            pool.setMaximumPoolSize(1);
+            pool.setDataSource((DataSource) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {DataSource.class},
+                    (proxy, method, arguments) -> Invocations.forward(address.get(), method, arguments)));
+            pooled.probe();
+
+            address.set(database.writable().dataSource());
+
+            await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> pooled.commit(branch));
+        }
+        assertThat(count("entry")).isOne();
     }
 
     private void execute(String sql) throws SQLException {

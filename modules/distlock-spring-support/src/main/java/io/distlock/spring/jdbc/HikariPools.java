@@ -53,6 +53,14 @@ final class HikariPools {
         }
     }
 
+    /** HikariCP adopts the timeout of its first connection. */
+    static void limitNetworkWaits(DataSource reserved, Duration timeout) {
+        HikariDataSource pool = (HikariDataSource) reserved;
+        if (pool.getDataSource() != null) {
+            pool.setDataSource(new NetworkTimeoutLogin(pool.getDataSource(), timeout));
+        }
+    }
+
     private static boolean isMySql(String url) {
         return url.startsWith("jdbc:mysql:") || url.startsWith("jdbc:mariadb:");
     }

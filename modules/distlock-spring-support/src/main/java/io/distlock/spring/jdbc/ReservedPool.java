@@ -60,6 +60,12 @@ public final class ReservedPool implements AutoCloseable {
         return this;
     }
 
+    /** Ends calls to a server that no longer responds, unless the driver has its own timeout. Call it before first use. */
+    public ReservedPool withNetworkTimeout(Duration timeout) {
+        HikariPools.limitNetworkWaits(dataSource, timeout);
+        return this;
+    }
+
     public DataSource dataSource() {
         return dataSource;
     }

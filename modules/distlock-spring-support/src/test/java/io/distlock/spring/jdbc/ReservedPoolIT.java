@@ -15,6 +15,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
@@ -46,6 +48,19 @@ class ReservedPoolIT {
 
                 assertThat(sessionSettings(reserved.dataSource())).isEqualTo(sessionSettings(driver));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 20000", "?socketTimeout=90, 90000"})
+    void networkTimeoutAppliesUnlessTheDriverHasOne(String parameters, int millis) throws SQLException {
+        DataSource driver = DatabaseUrl.dataSource(server.jdbcUrl() + parameters);
+        try (ReservedPool reserved = ReservedPool.over(driver, "test", 1, TestTimeout.LIMIT)
+                        .orElseThrow()
+                        .withNetworkTimeout(Duration.ofSeconds(20));
+                Connection connection = reserved.dataSource().getConnection()) {
+
+            assertThat(connection.getNetworkTimeout()).isEqualTo(millis);
         }
     }
 

@@ -36,6 +36,9 @@ final class MessageDatabase implements AutoCloseable {
     private static final String PROPERTY = "distlock.txn.messages.data-source";
     private static final String TABLE = "distlock_txn_branch";
 
+    /** Lets the statement timeout come first, which keeps the connection. */
+    private static final Duration NETWORK_MARGIN = Duration.ofSeconds(10);
+
     private final String name;
     private final DataSource application;
     private final Optional<ReservedPool> reserved;
@@ -60,7 +63,8 @@ final class MessageDatabase implements AutoCloseable {
         DataSourceKind kind = DataSourceKind.of(name, beans);
         this.reserved = kind.isVariable()
                 ? Optional.empty()
-                : ReservedPool.like(application, "distlock-txn-messages", properties.connections(), timeout);
+                : ReservedPool.like(application, "distlock-txn-messages", properties.connections(), timeout)
+                        .map(pool -> pool.withNetworkTimeout(timeout.plus(NETWORK_MARGIN)));
         this.shared = new DefaultRouteDataSource(application, TABLE);
         if (reserved.isEmpty()) {
             strict.report(

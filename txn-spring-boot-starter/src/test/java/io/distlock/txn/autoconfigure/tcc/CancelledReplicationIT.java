@@ -25,7 +25,7 @@ class CancelledReplicationIT {
     void localTransactionWhoseWaitForTheStandbyIsCancelledHasAnUnknownOutcome() {
         try (PostgresServer server = PostgresServer.start(Map.of("synchronous_standby_names", "absent"));
                 HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(server.jdbcUrl());
+            pool.setDataSource(server.dataSource());
             JdbcTemplate jdbc = new JdbcTemplate(pool);
             SpringLocalTransactions transactions =
                     new SpringLocalTransactions("transactionManager", new JdbcTransactionManager(pool), pool, null);
