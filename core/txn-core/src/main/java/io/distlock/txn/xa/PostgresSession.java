@@ -17,7 +17,7 @@ import org.postgresql.core.TransactionState;
  */
 final class PostgresSession {
 
-    private static final boolean USABLE = isUsable();
+    static final boolean USABLE = isUsable();
 
     /** One message and not five, which the server prepares and binds; and the driver never puts a BEGIN in front of it. */
     private static final int COMMAND = QueryExecutor.QUERY_EXECUTE_AS_SIMPLE

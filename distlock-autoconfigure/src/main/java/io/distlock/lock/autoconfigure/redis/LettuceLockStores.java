@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import org.apache.commons.logging.LogFactory;
+import io.distlock.spring.LibraryInternals;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockStoreFactory.Created;
 import io.distlock.lock.redis.LockClients;
@@ -40,6 +42,10 @@ final class LettuceLockStores {
 
     /** @param bundle the source of the servers' certificates, if it is known */
     static Created create(RedisServers servers, Optional<ReloadingSslBundle> bundle, DistlockProperties properties) {
+        LibraryInternals.of("Lettuce and Netty")
+                .calledBy("io.distlock.lock.redis.ScriptQueue")
+                .calledBy("io.distlock.lock.redis.ClusterConnections")
+                .checkOrWarn(LogFactory.getLog(LettuceLockStores.class), "Lock requests can fail with a LinkageError.");
         List<RedisURI> uris = RedisUris.of(servers);
         uris.forEach(LettuceLockStores::connectSoon);
         ClientResources resources = servers.client()

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import java.util.Objects;
+import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -16,15 +18,15 @@ final class LettuceServers {
         return new RedisServers(configuration(factory), factory.getClientConfiguration());
     }
 
-    /** The field also tells of a fixed list of nodes, for which the factory shows a default server. */
+    /** Only a private field reveals a fixed list of nodes, for which the factory's getters return a default server. */
     private static RedisConfiguration configuration(LettuceConnectionFactory factory) {
-        Field field = ReflectionUtils.findField(LettuceConnectionFactory.class, CONFIGURATION_FIELD);
-        if (field != null) {
-            ReflectionUtils.makeAccessible(field);
-            if (ReflectionUtils.getField(field, factory) instanceof RedisConfiguration configuration) {
-                return configuration;
-            }
-        }
-        return factory.getStandaloneConfiguration();
+        LibraryInternals.of("Spring Data Redis")
+                .field(LettuceConnectionFactory.class, CONFIGURATION_FIELD)
+                .require("Locks on Redis");
+        Field field = Objects.requireNonNull(ReflectionUtils.findField(LettuceConnectionFactory.class, CONFIGURATION_FIELD));
+        ReflectionUtils.makeAccessible(field);
+        return ReflectionUtils.getField(field, factory) instanceof RedisConfiguration configuration
+                ? configuration
+                : factory.getStandaloneConfiguration();
     }
 }

@@ -1,5 +1,8 @@
 package io.distlock.lock.interceptor.session;
 
+import org.apache.ibatis.session.defaults.DefaultSqlSession;
+import org.apache.ibatis.plugin.Plugin;
+import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -23,6 +26,15 @@ import org.springframework.beans.DirectFieldAccessor;
 final class MyBatisSessionCache implements SessionCache {
 
     private static final String LOCAL_CACHE = "localCache";
+
+    static LibraryInternals internals() {
+        return LibraryInternals.of("MyBatis")
+                .field(DefaultSqlSession.class, "executor")
+                .field(Plugin.class, "target")
+                .field(CachingExecutor.class, "delegate")
+                .field(BaseExecutor.class, LOCAL_CACHE)
+                .calledBy(MyBatisSessionCache.class.getName());
+    }
 
     @Override
     public Optional<Watch> watch(Object resource, Predicate<String> relevant) {

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.session;
 
+import io.distlock.spring.LibraryInternals;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.call.LockedCall;
@@ -23,6 +24,10 @@ public final class SessionCacheCheck implements WorkObserver {
 
     private static final Log logger = LogFactory.getLog(SessionCacheCheck.class);
 
+    private static final String PACKAGE = SessionCacheCheck.class.getPackageName();
+
+    private static final String UNCHECKED = "Locked methods that update data cached before the lock are not reported.";
+
     private final WorkObserver next;
     private final List<SessionCache> caches;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -38,10 +43,10 @@ public final class SessionCacheCheck implements WorkObserver {
             return next;
         }
         List<SessionCache> caches = new ArrayList<>();
-        if (isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder")) {
+        if (isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder") && LibraryInternals.of("Hibernate").calledBy(PACKAGE + ".HibernateSessionCache").checkOrWarn(logger, UNCHECKED)) {
             caches.add(new HibernateSessionCache());
         }
-        if (isPresent("org.apache.ibatis.session.SqlSession") && isPresent("org.mybatis.spring.SqlSessionHolder")) {
+        if (isPresent("org.apache.ibatis.session.SqlSession") && isPresent("org.mybatis.spring.SqlSessionHolder") && MyBatisSessionCache.internals().checkOrWarn(logger, UNCHECKED)) {
             caches.add(new MyBatisSessionCache());
         }
         return caches.isEmpty() ? next : new SessionCacheCheck(next, caches);

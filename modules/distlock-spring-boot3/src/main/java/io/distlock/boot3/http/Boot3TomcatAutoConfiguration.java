@@ -1,5 +1,7 @@
 package io.distlock.boot3.http;
 
+import io.distlock.txn.autoconfigure.http.tomcat.OnCommandEndpointCondition;
+import org.springframework.context.annotation.Conditional;
 import io.distlock.txn.autoconfigure.http.tomcat.CommandProtocol;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
@@ -24,6 +26,7 @@ import org.springframework.web.util.UriUtils;
 })
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnBean(IncomingBranches.class)
+@Conditional(OnCommandEndpointCondition.class)
 public final class Boot3TomcatAutoConfiguration {
 
     @Bean

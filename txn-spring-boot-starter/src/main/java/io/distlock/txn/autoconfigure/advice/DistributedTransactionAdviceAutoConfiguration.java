@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.advice;
 
+import io.distlock.txn.autoconfigure.local.HibernateSessions;
 import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -53,6 +54,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<TransactionExecutionListener> listeners,
             ObjectProvider<JoinedConnections.Factory> connections,
             Environment environment) {
+        HibernateSessions.checkInternals(HibernateSessions.class.getName());
         DistributedTransactionManager manager = new DistributedTransactionManager(
                 engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
         listeners.orderedStream().forEach(manager::addListener);

@@ -1,5 +1,9 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
+import io.distlock.txn.xa.PostgresDriver;
+import io.distlock.txn.autoconfigure.local.HibernateSessions;
+import io.distlock.spring.LibraryInternals;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
@@ -51,6 +55,13 @@ public final class JoinedConnectionsAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static JoinedManagers joinedTransactionManagers() {
+        String feature = "Joined connections";
+        SpringInternals.verify(feature);
+        ManagerSubclass.internals().require(feature);
+        LibraryInternals.of("the PostgreSQL driver")
+                .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
+                .require(feature);
+        HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + ".JpaWork");
         return new JoinedManagers();
     }
 

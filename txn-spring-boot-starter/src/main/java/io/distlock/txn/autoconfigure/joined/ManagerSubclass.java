@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import io.distlock.spring.LibraryInternals;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.lang.reflect.Method;
@@ -44,6 +46,14 @@ final class ManagerSubclass implements MethodInterceptor {
     private ManagerSubclass(String name, LocalTransactions.Kind kind) {
         this.name = name;
         this.kind = kind;
+    }
+
+    /** The template methods, which are recognized by name. */
+    static LibraryInternals internals() {
+        LibraryInternals internals = LibraryInternals.of("Spring Framework");
+        OBSERVED.forEach((method, parameters) ->
+                internals.method(DataSourceTransactionManager.class, method, parameters.toArray(Class<?>[]::new)));
+        return internals;
     }
 
     /** @param kind that of its transactions, unless their propagation or an enclosing one makes them independent */

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.local;
 
+import org.apache.commons.logging.LogFactory;
+import io.distlock.spring.LibraryInternals;
 import jakarta.persistence.PersistenceException;
 import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -24,6 +26,17 @@ public final class HibernateSessions {
     public static void disconnectIdle() {
         if (ARE_POSSIBLE) {
             OfHibernate.disconnectIdle();
+        }
+    }
+
+    /** Warns if Hibernate is present, but lacks a method that the named class calls. */
+    public static void checkInternals(String caller) {
+        if (ARE_POSSIBLE) {
+            LibraryInternals.of("Hibernate")
+                    .calledBy(caller)
+                    .checkOrWarn(
+                            LogFactory.getLog(HibernateSessions.class),
+                            "Distributed transactions that use JPA can fail with a LinkageError.");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
+import org.springframework.util.ClassUtils;
+import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -21,13 +23,23 @@ public final class SpringInternals {
 
     private SpringInternals() {}
 
-    /** Fails if this version of Spring lacks a member. Call it at startup, so that no request is the first to notice. */
-    public static void verify() {
-        if (HOLDER == null || OWNS_HOLDER == null) {
-            throw new IllegalStateException(
-                    "This version of distlock does not support Spring Framework %s. Upgrade distlock"
-                            .formatted(SpringVersion.getVersion()));
+    /**
+     * Fails if this version of Spring lacks a member or a class that this package relies on. Call it at startup, so that no request is the
+     * first to notice.
+     *
+     * @param feature the subject of the message
+     */
+    public static void verify(String feature) {
+        LibraryInternals internals = LibraryInternals.of("Spring Framework")
+                .expect(HOLDER != null, "ResourceHolderSynchronization.resourceHolder")
+                .expect(OWNS_HOLDER != null, "ResourceHolderSynchronization.shouldUnbindAtCompletion");
+        ClassLoader loader = SpringInternals.class.getClassLoader();
+        for (String nested : SynchronizationKind.nestedClasses()) {
+            if (ClassUtils.isPresent(nested.substring(0, nested.indexOf('$')), loader)) {
+                internals.expect(ClassUtils.isPresent(nested, loader), nested);
+            }
         }
+        internals.require(feature);
     }
 
     /** The resource holder of a {@link ResourceHolderSynchronization}. */

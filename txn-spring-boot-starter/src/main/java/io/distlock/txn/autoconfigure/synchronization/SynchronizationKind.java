@@ -42,6 +42,11 @@ public enum SynchronizationKind {
         return APPLICATION;
     }
 
+    /** The private classes that are recognized by their full name. */
+    static List<String> nestedClasses() {
+        return List.of(CONNECTION.prefix, PERSISTENCE_CONTEXT.prefix);
+    }
+
     /** Whether a JTA synchronization only releases sessions and cache entries, which is correct for either outcome. */
     public static boolean isJtaResourceManager(Object synchronization) {
         return Stream.of("org.hibernate.", "org.messaginghub.")

@@ -82,7 +82,8 @@ public final class DistributedTransactionXaAutoConfiguration {
             DistributedTransactionProperties properties,
             ConfigurableListableBeanFactory beans,
             Environment environment) {
-        SpringInternals.verify();
+        SpringInternals.verify("JTA");
+        JtaInternals.check();
         return new DistributedJtaTransactionManager(
                 transactions, properties.timeout(), primaryDataSource(beans), ServiceList.atomicity(environment));
     }

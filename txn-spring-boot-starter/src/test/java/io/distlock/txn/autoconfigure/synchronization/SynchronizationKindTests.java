@@ -74,7 +74,7 @@ class SynchronizationKindTests {
 
         EntityManagerFactoryUtils.getTransactionalEntityManager(factory);
 
-        SpringInternals.verify();
+        SpringInternals.verify("JTA");
         assertThat(kind()).isEqualTo(SynchronizationKind.PERSISTENCE_CONTEXT);
         assertThat(SpringInternals.ownsHolder(registered())).isTrue();
         assertThat(((EntityManagerHolder) SpringInternals.holderOf(registered())).getEntityManager())

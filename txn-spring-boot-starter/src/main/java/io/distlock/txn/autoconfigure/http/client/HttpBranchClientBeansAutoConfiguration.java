@@ -26,6 +26,7 @@ public final class HttpBranchClientBeansAutoConfiguration {
             ObjectProvider<BranchCaller> caller,
             ObjectProvider<TargetClients> clients,
             ConfigurableListableBeanFactory beans) {
+        RestClients.checkInternals();
         return new RestClientBeans(BranchInterceptor.of(caller, clients), beans);
     }
 

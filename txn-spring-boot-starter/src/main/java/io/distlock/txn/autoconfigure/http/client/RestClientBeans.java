@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.scope.ScopedObject;
@@ -35,9 +36,7 @@ final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingl
             RestTemplateGuard.attach(template, interceptor.ofBean(name));
         } else if (bean instanceof RestClient.Builder builder) {
             RestClients.attach(builder, interceptor.ofBean(name));
-        } else if (bean instanceof RestClient client
-                && bean.getClass().getName().equals(RestClients.CLIENT)) {
-            // immutable, so it is replaced; mocks must keep their identity
+        } else if (bean instanceof RestClient client && isBuiltBySpring(client)) {
             return RestClients.attach(client.mutate(), interceptor.ofBean(name)).build();
         }
         return bean;
@@ -51,5 +50,10 @@ final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingl
                 RestTemplateGuard.attach(template, interceptor.ofBean(name));
             }
         }
+    }
+
+    /** Such a client is immutable, so a copy can replace it. A mock or a decorator must keep its identity. */
+    private static boolean isBuiltBySpring(RestClient client) {
+        return RestClient.builder().requestFactory(new SimpleClientHttpRequestFactory()).build().getClass() == client.getClass();
     }
 }

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.http.client;
 
+import org.apache.commons.logging.LogFactory;
+import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
 import java.net.URI;
 import java.util.ArrayList;
@@ -27,6 +29,14 @@ public final class RestClients {
     private static final @Nullable Fields FIELDS = Fields.find();
 
     private RestClients() {}
+
+    /** Warns if this version of Spring lacks the private fields of either client. */
+    static void checkInternals() {
+        LibraryInternals.of("Spring Framework")
+                .expect(FIELDS != null, "the fields of " + CLIENT)
+                .expect(RestTemplateGuard.canStream(), RestTemplateGuard.ACCESSOR + "." + StreamingRequestFactory.FIELD)
+                .checkOrWarn(LogFactory.getLog(RestClients.class), "RestClient and RestTemplate buffer all request bodies.");
+    }
 
     /** Puts the interceptor first in the chain, where the URI still has the service name, unless the chain has one like it. */
     public static RestClient.Builder attach(RestClient.Builder builder, BranchInterceptor interceptor) {

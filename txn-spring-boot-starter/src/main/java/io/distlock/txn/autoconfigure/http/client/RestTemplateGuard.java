@@ -57,6 +57,10 @@ public final class RestTemplateGuard implements ClientHttpRequestInitializer {
         guard.enableStreaming();
     }
 
+    static boolean canStream() {
+        return INTERCEPTING != null && INTERCEPTING.trySetAccessible();
+    }
+
     @Override
     public void initialize(ClientHttpRequest request) {
         restore();

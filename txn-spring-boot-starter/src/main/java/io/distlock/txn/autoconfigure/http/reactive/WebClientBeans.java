@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import reactor.core.publisher.Mono;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,9 +18,7 @@ record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcesso
         }
         if (bean instanceof WebClient.Builder builder) {
             filter(name).addTo(builder);
-        } else if (bean instanceof WebClient client
-                && bean.getClass().getSimpleName().equals("DefaultWebClient")) {
-            // immutable, so it is replaced; mocks must keep their identity
+        } else if (bean instanceof WebClient client && isBuiltBySpring(client)) {
             return filter(name).addTo(client.mutate()).build();
         }
         return bean;
@@ -27,5 +26,10 @@ record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcesso
 
     private BranchExchangeFilter filter(String name) {
         return new BranchExchangeFilter(caller, Optional.of("bean '%s'".formatted(name)));
+    }
+
+    /** Such a client is immutable, so a copy can replace it. A mock or a decorator must keep its identity. */
+    private static boolean isBuiltBySpring(WebClient client) {
+        return WebClient.builder().clientConnector((method, uri, request) -> Mono.empty()).build().getClass() == client.getClass();
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import org.springframework.context.annotation.Conditional;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
@@ -21,6 +22,7 @@ import org.springframework.web.util.UriUtils;
 @ConditionalOnClass({Http11NioProtocol.class, TomcatServletWebServerFactory.class, UriUtils.class})
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnBean(IncomingBranches.class)
+@Conditional(OnCommandEndpointCondition.class)
 public final class HttpBranchTomcatAutoConfiguration {
 
     /** Tomcat creates the protocol, and sets the properties of both classes, by reflection. */
