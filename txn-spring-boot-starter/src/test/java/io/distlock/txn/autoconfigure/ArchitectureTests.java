@@ -35,6 +35,9 @@ class ArchitectureTests {
             slices().matching("io.distlock.txn.autoconfigure.(**)").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule connectionModesDoNotKnowEachOther = slices().matching("io.distlock.txn.autoconfigure.(joined|local|xa)").should().notDependOnEachOther();
+
+    @ArchTest
     static final ArchRule onePackageRemovesSynchronizations = noClasses()
             .that()
             .resideOutsideOfPackage("..synchronization")
@@ -55,7 +58,7 @@ class ArchitectureTests {
     static final ArchRule onlyTheirOwnPackagesKnowTheBackEnds = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..messaging..")
+                    "..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..database..", "..messaging..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

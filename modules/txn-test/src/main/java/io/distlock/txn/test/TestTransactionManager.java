@@ -1,6 +1,7 @@
 package io.distlock.txn.test;
 
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -29,7 +30,7 @@ final class TestTransactionManager implements PlatformTransactionManager {
         try {
             managers.stream()
                     .filter(manager ->
-                            LocalTransactionProxies.dataSourceOf(manager).isPresent())
+                            ManagerDataSource.of(manager).isPresent())
                     .forEach(TestTransactionManager::join);
         } catch (RuntimeException e) {
             distributed.rollback(status);

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.advice;
 
-import io.distlock.txn.autoconfigure.local.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -98,8 +99,16 @@ public final class DistributedTransactionAdviceAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static PoolLimits transactionPoolLimits() {
+        return new PoolLimits();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LocalTransactionProxies localTransactionProxies(
             Environment environment,
+            PoolLimits limits,
             ObjectProvider<DecisionCarrier> carriers,
             ObjectProvider<DistributedTransactionProperties> properties) {
         boolean enabled =
@@ -112,7 +121,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
                 name -> enabled && !excluded.contains(name),
                 SingletonSupplier.of(() -> carriers.orderedStream().toList()),
                 SingletonSupplier.of(
-                        () -> new LockWaitLimit(properties.getObject().lockWait())));
+                        () -> new LockWaitLimit(properties.getObject().lockWait())), limits);
     }
 
     @Bean

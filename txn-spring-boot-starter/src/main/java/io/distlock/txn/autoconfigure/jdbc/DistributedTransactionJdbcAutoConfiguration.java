@@ -5,7 +5,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -51,14 +51,14 @@ public final class DistributedTransactionJdbcAutoConfiguration {
             DistributedTransactionProperties transactions,
             Environment environment,
             LogDataSources dataSources,
-            ObjectProvider<LocalTransactionProxies> proxies) {
+            ObjectProvider<PoolLimits> limits) {
         return new JdbcDecisionLogFactory(
                 dataSources,
                 properties.options(transactions.log().scope()),
                 transactions.log().scope().owner(environment),
                 SchemaInitialization.of(
                         environment, "distlock.txn.log.jdbc.initialize-schema", properties.initializeSchema()),
-                dataSource -> proxies.ifAvailable(local -> local.leaveRoomForLog(dataSource)));
+                dataSource -> limits.ifAvailable(pools -> pools.leaveRoomForLog(dataSource)));
     }
 
     @Bean

@@ -2,22 +2,22 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.PostgresDriver;
-import io.distlock.txn.autoconfigure.local.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.spring.LibraryInternals;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.local.JoinedWorkLimit;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
-import io.distlock.txn.autoconfigure.xa.ForcedCommitVerifier;
-import io.distlock.txn.autoconfigure.xa.LocalXaBranches;
-import io.distlock.txn.autoconfigure.xa.XaProperties;
-import io.distlock.txn.autoconfigure.xa.XaResources;
-import io.distlock.txn.autoconfigure.xa.XaServerChecks;
+import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
+import io.distlock.txn.autoconfigure.database.XaServerChecks;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -74,13 +74,13 @@ public final class JoinedConnectionsAutoConfiguration {
     JoinedConnections.Factory joinedConnections(
             JoinedManagers managers,
             JoinedDataSources dataSources,
-            LocalTransactionProxies limits,
+            PoolLimits limits,
             DistributedTransactionProperties properties,
             Environment environment) {
         Map<DataSource, JoinedWorkLimit> known = new ConcurrentHashMap<>(); // finding a pool takes reflection
         JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
                 managers,
-                dataSource -> known.computeIfAbsent(dataSource, limits::limitOf),
+                dataSource -> known.computeIfAbsent(dataSource, limits::of),
                 dataSources::isKnown,
                 new LockWaitLimit(properties.lockWait()),
                 new JoinedWarnings(ServiceList.atomicity(environment)));

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.jdbc.ReservedPool;
-import io.distlock.txn.autoconfigure.xa.XaProperties;
-import io.distlock.txn.autoconfigure.xa.XaResources;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.xa.JoinedPool;

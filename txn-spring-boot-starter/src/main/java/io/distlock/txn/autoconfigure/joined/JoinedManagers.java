@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.TransactionCoordinator.Scope;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayDeque;
@@ -61,7 +62,7 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
         if (!(bean instanceof AbstractPlatformTransactionManager manager) || AopUtils.isAopProxy(bean)) {
             return bean;
         }
-        Optional<DataSource> dataSource = LocalTransactionProxies.dataSourceOf(manager);
+        Optional<DataSource> dataSource = ManagerDataSource.of(manager);
         if (dataSource.isEmpty()) {
             return bean;
         }

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.txn.autoconfigure.local.Route;
+import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.xa.JoinedWork;
 import java.lang.reflect.Method;
 import java.sql.Connection;

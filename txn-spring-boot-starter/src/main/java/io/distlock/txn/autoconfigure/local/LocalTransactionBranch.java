@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
@@ -27,23 +28,6 @@ record LocalTransactionManager(
         JoinedWorkLimit limit,
         Supplier<LockWaitLimit> lockWait,
         StrictMode strict) {
-
-    private static final String PROPERTY = "dataSource";
-
-    /** The database of a manager, as that of JDBC and that of JPA tell it; empty if it has none. */
-    static Optional<DataSource> dataSourceOf(PlatformTransactionManager manager) {
-        BeanWrapperImpl properties = new BeanWrapperImpl(manager);
-        if (!properties.isReadableProperty(PROPERTY)) {
-            return Optional.empty();
-        }
-        try {
-            return properties.getPropertyValue(PROPERTY) instanceof DataSource found
-                    ? Optional.of(found)
-                    : Optional.empty();
-        } catch (BeansException e) {
-            return Optional.empty(); // without one it refuses to tell
-        }
-    }
 
     /** Begins a transaction of its own, which owns no synchronization. */
     TransactionStatus begin(TransactionDefinition definition) {

@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
+import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
@@ -31,7 +34,7 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
     private final Predicate<String> included;
     private final Supplier<List<DecisionCarrier>> carriers;
     private final Supplier<LockWaitLimit> lockWait;
-    private final Map<DataSource, JoinedWorkLimit> limits = new ConcurrentHashMap<>();
+    private final PoolLimits limits;
     private volatile StrictMode strict = new StrictMode(false);
 
     /**
@@ -40,26 +43,11 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
      * @param lockWait likewise
      */
     public LocalTransactionProxies(
-            Predicate<String> included, Supplier<List<DecisionCarrier>> carriers, Supplier<LockWaitLimit> lockWait) {
+            Predicate<String> included, Supplier<List<DecisionCarrier>> carriers, Supplier<LockWaitLimit> lockWait, PoolLimits limits) {
+        this.limits = limits;
         this.included = included;
         this.carriers = carriers;
         this.lockWait = lockWait;
-    }
-
-    /** The database of a manager, as that of JDBC and that of JPA tell it; empty if it has none. */
-    public static Optional<DataSource> dataSourceOf(PlatformTransactionManager manager) {
-        Object target = AopProxyUtils.getSingletonTarget(manager);
-        return LocalTransactionManager.dataSourceOf(target instanceof PlatformTransactionManager own ? own : manager);
-    }
-
-    /** Says that participants work with connections of this pool, beside local work that has joined the same transactions. */
-    public void leaveRoomForParticipants(DataSource pool) {
-        limitOf(pool).leaveRoomForParticipants();
-    }
-
-    /** Says that the decision log works with connections of this pool. */
-    public void leaveRoomForLog(DataSource pool) {
-        limitOf(pool).leaveRoomForLog();
     }
 
     @Override
@@ -74,21 +62,17 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                 || !included.test(beanName)) {
             return bean;
         }
-        return LocalTransactionManager.dataSourceOf(manager)
+        return ManagerDataSource.exposedBy(manager)
                 .<Object>map(dataSource -> {
                     log.debug("Transactions of '{}' join distributed transactions", beanName);
                     ProxyFactory proxy = new ProxyFactory(manager);
                     proxy.addAdvice(new LocalJoinInterceptor(
                             new LocalTransactionManager(
-                                    beanName, manager, dataSource, limitOf(dataSource), lockWait, strict),
+                                    beanName, manager, dataSource, limits.of(dataSource), lockWait, strict),
                             carriers));
                     return proxy.getProxy(manager.getClass().getClassLoader());
                 })
                 .orElse(bean);
     }
 
-    /** One for each pool, whatever stands before it and however many managers work with it. */
-    public JoinedWorkLimit limitOf(DataSource dataSource) {
-        return limits.computeIfAbsent(JoinedWorkLimit.poolOf(dataSource), JoinedWorkLimit::new);
-    }
 }

@@ -8,7 +8,7 @@ import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.tcc.BranchTables;
 import io.distlock.txn.messaging.MessageTable;
 import io.distlock.txn.messaging.MessageTables;
@@ -94,8 +94,8 @@ final class MessageDatabase implements AutoCloseable {
             MessageSchema.prepare(own(), stored.messages(), tables.initialization());
         }
         if (reserved.isEmpty()) {
-            beans.getBeanProvider(LocalTransactionProxies.class)
-                    .ifAvailable(proxies -> proxies.leaveRoomForParticipants(application));
+            beans.getBeanProvider(PoolLimits.class)
+                    .ifAvailable(limits -> limits.leaveRoomForParticipants(application));
         }
     }
 

@@ -1,11 +1,12 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.tcc.DatabaseRouting;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class TccManagers {
     }
 
     private SpringLocalTransactions make(String participant, String name, PlatformTransactionManager manager) {
-        DataSource dataSource = LocalTransactionProxies.dataSourceOf(manager)
+        DataSource dataSource = ManagerDataSource.of(manager)
                 .orElseThrow(() -> new TransactionConfigurationException(
                         "@TccParticipant '%s' needs a transaction manager with a DataSource, and '%s' has none"
                                 .formatted(participant, name),
@@ -97,8 +98,8 @@ final class TccManagers {
                 name, manager, dataSource, routing() == null ? HomeDatabase.of(name, dataSource) : null);
         inEachDatabase(() -> BranchSchema.prepare(dataSource, initialization));
         warnOfSharedTables(dataSource);
-        beans.getBeanProvider(LocalTransactionProxies.class)
-                .ifAvailable(proxies -> proxies.leaveRoomForParticipants(dataSource));
+        beans.getBeanProvider(PoolLimits.class)
+                .ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource));
         return made;
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;

@@ -1,5 +1,11 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.database.ResourceBeans;
+import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
+import io.distlock.txn.autoconfigure.database.XaServerChecks;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.spring.settings.StrictMode;

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.LibraryInternals;
-import io.distlock.txn.autoconfigure.local.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.xa.PostgresDriver;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;

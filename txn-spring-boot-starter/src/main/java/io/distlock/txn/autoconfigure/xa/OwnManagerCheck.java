@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.spring.settings.StrictMode;
-import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.logging.Log;
@@ -52,7 +53,7 @@ final class OwnManagerCheck implements SmartInitializingSingleton {
 
     private static boolean isLocalOnXa(PlatformTransactionManager manager) {
         return !(manager instanceof JtaTransactionManager)
-                && LocalTransactionProxies.dataSourceOf(manager)
+                && ManagerDataSource.of(manager)
                         .filter(XaStartupChecks::isXa)
                         .isPresent();
     }

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import java.util.function.Consumer;

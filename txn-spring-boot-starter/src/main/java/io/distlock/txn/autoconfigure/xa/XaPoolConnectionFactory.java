@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.xa.NamedXaResource;
 import io.distlock.txn.xa.XaParticipant;
 import io.distlock.txn.xa.XaSource;

@@ -37,7 +37,7 @@ class LibraryInternalsTests {
         public String call() {
             StringBuilder warnings = new StringBuilder();
             LibraryInternals.of("Hibernate")
-                    .calledBy("io.distlock.txn.autoconfigure.local.HibernateSessions")
+                    .calledBy("io.distlock.txn.autoconfigure.database.HibernateSessions")
                     .calledBy("io.distlock.txn.autoconfigure.incoming.HibernateFlushing")
                     .calledBy("io.distlock.txn.autoconfigure.joined.JpaWork")
                     .checkOrWarn(

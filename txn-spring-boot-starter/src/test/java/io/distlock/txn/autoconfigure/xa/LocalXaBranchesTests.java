@@ -2,6 +2,12 @@ package io.distlock.txn.autoconfigure.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.mock.env.MockEnvironment;
+import org.springframework.boot.context.properties.bind.Binder;
+import io.distlock.txn.autoconfigure.database.XaResources;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
@@ -25,7 +31,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 /** Outcome markers behind a routing DataSource. No transaction is active, so they commit at once. */
 class LocalXaBranchesTests {
 
-    private final XaResources resources = new XaResources("", 1, List::of);
+    private final XaResources resources = XaResources.of(Binder.get(new MockEnvironment()).bindOrCreate("distlock.txn.xa", XaProperties.class), new MockEnvironment(), new DefaultListableBeanFactory());
     private final DataSource north = database("north");
     private final DataSource south = database("south");
     private final LocalXaBranches branches = new LocalXaBranches(

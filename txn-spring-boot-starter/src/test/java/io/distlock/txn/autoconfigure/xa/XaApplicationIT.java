@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.distlock.txn.autoconfigure.database.XaResources;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;

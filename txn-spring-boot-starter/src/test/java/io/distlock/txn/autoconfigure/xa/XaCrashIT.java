@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.WorkerProcess;
 import io.distlock.txn.autoconfigure.TransactionEngines;

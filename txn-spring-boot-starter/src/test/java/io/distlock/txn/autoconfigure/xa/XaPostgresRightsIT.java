@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.database.XaResources;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -31,7 +32,7 @@ class XaPostgresRightsIT {
 
     private static PostgresNode postgres;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(PreparedTransactions.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(XaResources.class.getPackageName());
     private final ListAppender<ILoggingEvent> said = new ListAppender<>();
 
     @BeforeAll

@@ -1,10 +1,10 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
-import io.distlock.txn.autoconfigure.xa.XaResources.XaResourceBean;
+import io.distlock.txn.autoconfigure.database.XaResources.XaResourceBean;
 import io.distlock.txn.xa.XaSource;
 import java.sql.Connection;
 import java.sql.ResultSet;

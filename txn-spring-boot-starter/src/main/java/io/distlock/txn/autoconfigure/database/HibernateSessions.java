@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.database;
 
 import org.apache.commons.logging.LogFactory;
 import io.distlock.spring.LibraryInternals;

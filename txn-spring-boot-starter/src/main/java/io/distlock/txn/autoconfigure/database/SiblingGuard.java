@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;

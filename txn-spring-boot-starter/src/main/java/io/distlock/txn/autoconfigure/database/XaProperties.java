@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

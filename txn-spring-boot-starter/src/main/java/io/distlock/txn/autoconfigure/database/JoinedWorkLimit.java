@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.database;
 
 import java.time.Duration;
 import java.util.List;

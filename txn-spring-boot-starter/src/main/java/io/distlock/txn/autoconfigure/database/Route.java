@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.jdbc.DatabaseLocation;
 import java.lang.reflect.Method;
@@ -48,7 +48,7 @@ public final class Route {
     }
 
     /** Returns the route of this thread, or null if there is no known router. Opens no connection. */
-    static @Nullable Route current(DataSource dataSource) {
+    public static @Nullable Route current(DataSource dataSource) {
         DataSource target = select(dataSource);
         return target == null ? null : new Route(dataSource, target);
     }
@@ -57,7 +57,7 @@ public final class Route {
      * Returns the target that is selected now, if the route has changed. A router that balances load returns to the original target when
      * asked repeatedly, which is no change. Opens no connection.
      */
-    Optional<DataSource> changedTarget() {
+    public Optional<DataSource> changedTarget() {
         DataSource first = select(dataSource);
         DataSource selected = first;
         boolean varies = false;
@@ -75,7 +75,7 @@ public final class Route {
      * Whether the transaction's connection can replace one of another target. Besides the location, this requires the same user and URL,
      * because routes can differ only in their privileges or session settings. Borrows a connection of the other target.
      */
-    boolean hasSameDatabase(DataSource other) {
+    public boolean hasSameDatabase(DataSource other) {
         Connection bound = DataSourceUtils.getConnection(dataSource);
         try {
             DatabaseLocation location = DatabaseLocation.of(bound);

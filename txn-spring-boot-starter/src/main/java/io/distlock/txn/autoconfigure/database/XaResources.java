@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.xa.XaOptions;
@@ -66,7 +66,7 @@ public final class XaResources implements ParticipantSource {
     }
 
     /** All of them; makes those that were not needed yet. */
-    List<XaResourceBean> beans() {
+    public List<XaResourceBean> beans() {
         resourceBeans.get();
         return new ArrayList<>(resources.values());
     }
@@ -82,5 +82,5 @@ public final class XaResources implements ParticipantSource {
      * @param bean name of its bean
      * @param source connects to it, apart from its pool
      */
-    record XaResourceBean(String bean, XaParticipant participant, XaSource source) {}
+    public record XaResourceBean(String bean, XaParticipant participant, XaSource source) {}
 }

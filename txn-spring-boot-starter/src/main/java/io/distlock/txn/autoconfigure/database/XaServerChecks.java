@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.settings.StrictMode;
@@ -6,7 +6,7 @@ import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.xa.XaResources.XaResourceBean;
+import io.distlock.txn.autoconfigure.database.XaResources.XaResourceBean;
 import io.distlock.txn.spi.DecisionLog;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.function.BiPredicate;

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.SchemaInitialization;

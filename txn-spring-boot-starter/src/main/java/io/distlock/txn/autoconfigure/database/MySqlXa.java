@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.UnsupportedDatabaseException;

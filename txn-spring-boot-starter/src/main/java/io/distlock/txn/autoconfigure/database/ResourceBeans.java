@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.xa;
+package io.distlock.txn.autoconfigure.database;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,13 +9,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** The beans of an application that may be XA resources; makes them if need be. Thread-safe. */
-final class ResourceBeans {
+public final class ResourceBeans {
 
     private static final String CONNECTION_FACTORY = "jakarta.jms.ConnectionFactory";
 
     private final ConfigurableListableBeanFactory beans;
 
-    ResourceBeans(ConfigurableListableBeanFactory beans) {
+    public ResourceBeans(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
@@ -25,12 +25,12 @@ final class ResourceBeans {
         return all;
     }
 
-    Map<String, DataSource> dataSources() {
+    public Map<String, DataSource> dataSources() {
         return named(DataSource.class);
     }
 
     /** Empty without JMS. */
-    Map<String, ?> connectionFactories() {
+    public Map<String, ?> connectionFactories() {
         ClassLoader loader = beans.getBeanClassLoader();
         return ClassUtils.isPresent(CONNECTION_FACTORY, loader)
                 ? named(ClassUtils.resolveClassName(CONNECTION_FACTORY, loader))
