@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
@@ -9,7 +10,6 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -65,7 +65,7 @@ class ServiceListTests {
             assertThat(properties.toString()).doesNotContain(SECRET);
             assertThat(context.getBean(BranchCaller.class).isTarget("stock")).isTrue();
             assertThat(context)
-                    .hasSingleBean(JoinedConnections.Factory.class)
+                    .hasSingleBean(JoinedConnectionsAutoConfiguration.class)
                     .hasSingleBean(HikariDataSource.class)
                     .hasSingleBean(JdbcTransactionManager.class);
         });
@@ -83,7 +83,7 @@ class ServiceListTests {
                     assertThat(properties.lockWait()).hasSeconds(1);
                     assertThat(context)
                             .doesNotHaveBean(BranchCaller.class)
-                            .hasSingleBean(JoinedConnections.Factory.class);
+                            .hasSingleBean(JoinedConnectionsAutoConfiguration.class);
                 });
     }
 
@@ -93,7 +93,7 @@ class ServiceListTests {
                 .run(context -> assertThat(context)
                         .hasSingleBean(JtaTransactionManager.class)
                         .hasSingleBean(BranchCaller.class)
-                        .doesNotHaveBean(JoinedConnections.Factory.class));
+                        .doesNotHaveBean(JoinedConnectionsAutoConfiguration.class));
     }
 
     @ParameterizedTest

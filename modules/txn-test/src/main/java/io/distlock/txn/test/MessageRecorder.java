@@ -4,7 +4,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
@@ -68,7 +68,7 @@ final class MessageRecorder implements TransactionalMessages {
         // Without joined connections, an incoming call has no savepoints.
         boolean canRollBackInPart = RunningTry.current().isPresent()
                 || !(transaction instanceof IncomingCall)
-                || JoinedConnections.current().isPresent();
+                || ConnectionWork.current().runsLocalTransactions();
         if (canRollBackInPart && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new LocalOutcome(id, false));
         }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.advice;
 
+import io.distlock.txn.autoconfigure.local.LocalMode;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.spring.settings.BooleanProperty;
@@ -15,7 +16,7 @@ import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.Set;
@@ -53,14 +54,12 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             TransactionEngines engines,
             DistributedTransactionProperties properties,
             ObjectProvider<TransactionExecutionListener> listeners,
-            ObjectProvider<JoinedConnections.Factory> connections,
+            ObjectProvider<ConnectionMode> mode,
             Environment environment) {
         HibernateSessions.checkInternals(HibernateSessions.class.getName());
         DistributedTransactionManager manager = new DistributedTransactionManager(
-                engines, properties.timeout(), ServiceList.atomicity(environment), connections.getIfAvailable());
+                engines, properties.timeout(), ServiceList.atomicity(environment), mode.getIfAvailable(LocalMode::new));
         listeners.orderedStream().forEach(manager::addListener);
-        manager.setJta(
-                BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false));
         return new SpringTransactionCoordinator(engines, manager);
     }
 

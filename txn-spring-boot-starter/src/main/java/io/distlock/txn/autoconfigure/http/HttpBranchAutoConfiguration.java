@@ -196,7 +196,7 @@ public final class HttpBranchAutoConfiguration {
                         SingletonSupplier.of(() -> Optional.ofNullable(xa.getIfAvailable()))::obtain,
                         watcher,
                         ServiceList.atomicity(environment),
-                        new CallWarnings(ServiceList.atomicity(environment), hasRouter::obtain),
+                        new CallWarnings(hasRouter::obtain),
                         dependentCalls),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));

@@ -16,26 +16,16 @@ public final class CallWarnings {
 
     private static final Log logger = LogFactory.getLog(CallWarnings.class);
 
-    private final StrictMode strict;
     private final BooleanSupplier hasRouter;
 
-    /** For patterns that are often correct, and that strict mode therefore does not reject. */
+    /** These patterns are often correct, so strict mode does not reject them. */
     private final StrictMode lenient = new StrictMode(false);
 
     private final Map<DataSource, Boolean> routers = new ConcurrentReferenceHashMap<>();
 
     /** @param hasRouter whether any data source of the application routes */
-    public CallWarnings(StrictMode strict, BooleanSupplier hasRouter) {
+    public CallWarnings(BooleanSupplier hasRouter) {
         this.hasRouter = hasRouter;
-        this.strict = strict;
-    }
-
-    void entityChangedOutsideMethod() {
-        strict.report(
-                logger,
-                "An incoming call changed a JPA entity outside any @Transactional method. Its branch writes that change, which a call without a"
-                        + " distributed transaction would not.",
-                "Move the change into a @Transactional method, or load the entity in a read-only one if it must not be written.");
     }
 
     void separateTransaction(String method) {

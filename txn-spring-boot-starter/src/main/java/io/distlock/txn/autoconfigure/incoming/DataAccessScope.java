@@ -33,18 +33,11 @@ final class DataAccessScope {
 
     void close() {
         try {
-            release(Synchronizations.take(DataAccessScope::isScoped));
+            Synchronizations.release(Synchronizations.take(DataAccessScope::isScoped));
         } finally {
             outer.forEach(TransactionSynchronization::resume);
             outer.forEach(TransactionSynchronizationManager::registerSynchronization);
         }
-    }
-
-    /** These synchronizations only unbind and close, and COMMITTED keeps Spring from clearing an open-in-view session. */
-    static void release(List<TransactionSynchronization> synchronizations) {
-        synchronizations.forEach(TransactionSynchronization::beforeCompletion);
-        synchronizations.forEach(
-                synchronization -> synchronization.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
     }
 
     private static boolean isScoped(TransactionSynchronization synchronization) {

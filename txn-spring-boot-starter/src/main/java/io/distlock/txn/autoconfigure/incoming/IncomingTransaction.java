@@ -15,7 +15,7 @@ import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
@@ -90,21 +90,15 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
                         .formatted(OutsideText.of(request.description()), branch(), Printable.of(cause)));
     }
 
-    /**
-     * Whether a failed call votes no. One that wrote nothing votes read-only, unless its status hides the failure. Only joined connections
-     * distinguish reads from writes; in the other modes, any branch or a server error counts.
-     */
+    /** Whether a failed call votes no. One that wrote nothing votes read-only, unless its status hides the failure. */
     static boolean failureDooms(RemoteBranch branch, int status) {
-        return status < REDIRECTION
-                || JoinedConnections.current()
-                        .map(joined -> !joined.isUntouched())
-                        .orElseGet(() -> status >= SERVER_ERROR || !branch.isUntouched());
+        return status < REDIRECTION || ConnectionWork.current().mayHaveWritten(!branch.isUntouched(), status >= SERVER_ERROR);
     }
 
     private Optional<Throwable> handle(IncomingBranches.Work work) {
         Future<?> deadline = limit(remaining(), "The incoming call");
         try (Scope alone =
-                JoinedConnections.current().map(JoinedConnections::enterHandler).orElse(() -> {})) {
+                ConnectionWork.current().enterHandler()) {
             TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
             support.watcher().requireCapacity();
             int status = work.run();
@@ -181,8 +175,9 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     public Outcome commit() {
         delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
-            // Joined connections have only now returned the callbacks of the local transactions.
-            JoinedConnections.current().ifPresent(joined -> support.warnings().checkCallbacks());
+            if (ConnectionWork.current().runsLocalTransactions()) {
+                support.warnings().checkCallbacks(); // theirs have only just been registered
+            }
             callbacks.beforeVote();
         }
         answer = finish();

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
@@ -23,13 +24,8 @@ import org.springframework.util.ClassUtils;
  */
 final class OutermostMethod implements CalledMethods {
 
-    private static final boolean HAS_JPA = Stream.of(
-                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
-            .allMatch(type -> ClassUtils.isPresent(type, OutermostMethod.class.getClassLoader()));
-
     private final IncomingCall call;
     private final CallWarnings warnings;
-    private @Nullable PersistenceContexts contexts;
     private @Nullable Running running;
     private boolean hasWritten;
 
@@ -49,7 +45,7 @@ final class OutermostMethod implements CalledMethods {
         apply.run();
         warnings.checkRouters();
         if (canCommit()) {
-            contexts().ifPresent(jpa -> jpa.beforeMethod(status.isReadOnly()));
+            ConnectionWork.current().beforeCalledMethod(status.isReadOnly());
         }
         running = new Running(
                 status, status.isReadOnly(), new DataAccessScope(), timeout.map(limit -> call.limit(limit, name)));
@@ -98,19 +94,14 @@ final class OutermostMethod implements CalledMethods {
     void beforeVote() {
         warnings.checkCallbacks();
         warnings.checkRouters();
-        contexts().ifPresent(jpa -> {
-            if (canCommit()) {
-                jpa.beforeVote();
-            }
-            jpa.forgetClosed();
-        });
+        ConnectionWork.current().beforeVote(canCommit());
     }
 
     private void flush(Running method) {
         if (!method.readOnly()) {
             hasWritten = true;
             TransactionSynchronizationUtils.triggerFlush();
-            contexts().ifPresent(PersistenceContexts::flush);
+            ConnectionWork.current().flushCalledMethod();
         }
         method.scope().flush(method.readOnly());
     }
@@ -120,7 +111,7 @@ final class OutermostMethod implements CalledMethods {
         method.timer().ifPresent(timer -> timer.cancel(false));
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(false);
         try {
-            contexts().ifPresent(PersistenceContexts::afterMethod);
+            ConnectionWork.current().afterCalledMethod();
         } finally {
             method.scope().close();
         }
@@ -130,14 +121,4 @@ final class OutermostMethod implements CalledMethods {
         return call.rollbackCause().isEmpty();
     }
 
-    /** Without XA, persistence contexts belong to local transactions. */
-    private Optional<PersistenceContexts> contexts() {
-        if (contexts == null
-                && HAS_JPA
-                && ThreadTransaction.current().orElseThrow().joined().stream()
-                        .anyMatch(JoinedResource::takesEntities)) {
-            contexts = new PersistenceContexts(warnings);
-        }
-        return Optional.ofNullable(contexts);
-    }
 }

@@ -11,7 +11,7 @@ import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
@@ -71,7 +71,7 @@ public final class JoinedConnectionsAutoConfiguration {
     }
 
     @Bean
-    JoinedConnections.Factory joinedConnections(
+    ConnectionMode joinedConnections(
             JoinedManagers managers,
             JoinedDataSources dataSources,
             PoolLimits limits,
@@ -84,7 +84,7 @@ public final class JoinedConnectionsAutoConfiguration {
                 dataSources::isKnown,
                 new LockWaitLimit(properties.lockWait()),
                 new JoinedWarnings(ServiceList.atomicity(environment)));
-        return (transaction, suspendsLocal) -> new JoinedTransaction(transaction, setup, suspendsLocal);
+        return new JoinedMode(setup);
     }
 
     @Bean

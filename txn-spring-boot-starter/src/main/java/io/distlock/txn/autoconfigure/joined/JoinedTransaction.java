@@ -5,7 +5,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Connects the application's pools and transaction managers with one distributed transaction. Confined to its thread. */
-final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, DeferredCommit {
+final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, DeferredCommit {
 
     /** What all transactions share. */
     record Setup(
@@ -231,8 +231,13 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
     }
 
     @Override
-    public boolean isUntouched() {
-        return !work.hasWritten() && work.otherBranches() == 0;
+    public boolean runsLocalTransactions() {
+        return true;
+    }
+
+    @Override
+    public boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
+        return work.hasWritten() || work.otherBranches() != 0;
     }
 
     @Override
@@ -254,9 +259,6 @@ final class JoinedTransaction implements JoinedConnections, JoinedWork.Context, 
         callbacks.resume();
         bind();
     }
-
-    @Override
-    public void flush() {}
 
     @Override
     public void beforeCompletion() {

@@ -43,9 +43,7 @@ final class JpaWork {
                 .map(one -> ((EntityManagerHolder) SpringInternals.holderOf(one)).getEntityManager())
                 .filter(EntityManager::isOpen)
                 .forEach(JpaWork::commit);
-        List<TransactionSynchronization> contexts = Synchronizations.take(isContext);
-        contexts.forEach(TransactionSynchronization::beforeCompletion);
-        contexts.forEach(context -> context.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
+        Synchronizations.release(Synchronizations.take(isContext));
     }
 
     /** A second-level cache is filled from the branch, so it is cleared if the distributed transaction does not commit. */

@@ -6,7 +6,7 @@ import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
-import io.distlock.txn.autoconfigure.manager.AutoCommittedSql;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.UnboundEntityManagers;
@@ -164,7 +164,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     private void beginReal(TransactionDefinition definition) {
         Runnable place = manager.limit().enter(distributed.transaction().remaining());
         try {
-            AutoCommittedSql.observe();
+            ConnectionWork.current().inspectSynchronizations();
             SuspendedResources resources = SuspendedResources.suspend();
             try {
                 real = begin(first(definition), manager);
@@ -207,7 +207,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
 
     /** The connection of an XA data source has already joined through JTA, and only JTA can commit it. */
     private void requireNoXa() {
-        if (distributed.joined().stream().anyMatch(JoinedResource::takesEntities) && isXa(manager.dataSource())) {
+        if (distributed.work().takesEntities() && isXa(manager.dataSource())) {
             throw new IllegalTransactionStateException(
                     ("Transaction manager '%s' runs local transactions on an XA DataSource, which cannot join a distributed transaction."
                                     + " Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager")

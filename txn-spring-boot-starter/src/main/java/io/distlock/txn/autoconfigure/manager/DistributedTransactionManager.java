@@ -43,29 +43,15 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     private final transient Duration timeout;
     private final transient StrictMode strict;
     private final transient StrictMode lenient = new StrictMode(false);
-    private final transient JoinedConnections.@Nullable Factory connections;
+    private final transient ConnectionMode mode;
 
-    private volatile boolean isJta;
-
-    /**
-     * @param timeout of transactions that set none
-     * @param connections null unless the application's own connections join
-     */
-    public DistributedTransactionManager(
-            TransactionEngines engines,
-            Duration timeout,
-            StrictMode strict,
-            JoinedConnections.@Nullable Factory connections) {
-        this.connections = connections;
+    /** @param timeout of transactions that set none */
+    public DistributedTransactionManager(TransactionEngines engines, Duration timeout, StrictMode strict, ConnectionMode mode) {
+        this.mode = mode;
         this.engines = engines;
         this.timeout = timeout;
         this.strict = strict;
         setTransactionSynchronization(SYNCHRONIZATION_ALWAYS);
-    }
-
-    /** Sets whether JTA enlists the application's connections, so that SQL outside {@code @Transactional} needs no warning. */
-    public void setJta(boolean jta) {
-        this.isJta = jta;
     }
 
     /**
@@ -95,7 +81,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     /** Whether a transaction that begins now leaves its SQL in the local transaction of a {@code @Transactional} test. */
     public boolean beginsInTest() {
-        return connections != null
+        return mode.canNestInLocalTransaction()
                 && TransactionSynchronizationManager.isActualTransactionActive()
                 && ThreadTransaction.current().isEmpty()
                 && TestTransactions.isActive();
@@ -136,20 +122,16 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
         TransactionObject object = (TransactionObject) transaction;
         // The work of a @Transactional test stays in the test's transaction, as it does without the annotation.
-        boolean isInTest = connections != null && object.isInLocal() && TestTransactions.isActive();
+        boolean isInTest = mode.canNestInLocalTransaction() && object.isInLocal() && TestTransactions.isActive();
         ThreadTransaction begun = definition instanceof ExistingTransactionDefinition joining
                 ? ThreadTransaction.join(joining.engine(), joining.transaction())
                 : begin(definition, object.isInWritingLocal() && !isInTest);
         object.begun(begun);
-        if (connections != null) {
-            try {
-                begun.joined(JoinedConnections.class, () -> connections.create(begun, object.isInLocal() && !isInTest));
-            } catch (RuntimeException e) {
-                begun.close();
-                throw e;
-            }
-        } else if (!isJta) {
-            begun.joined(AutoCommittedSql.class, () -> new AutoCommittedSql(begun, lenient));
+        try {
+            mode.begun(begun, object.isInLocal() && !isInTest);
+        } catch (RuntimeException e) {
+            begun.close();
+            throw e;
         }
     }
 
@@ -157,7 +139,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         String log = definition instanceof DistributedTransactionAttribute attribute ? attribute.log() : "";
         TransactionOptions options = options(definition);
         if (isInWritingLocal) {
-            boolean isIntended = connections != null
+            boolean isIntended = mode.canNestInLocalTransaction()
                     && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
             (isIntended ? lenient : strict)
                     .report(
@@ -183,7 +165,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     protected void prepareSynchronization(DefaultTransactionStatus status, TransactionDefinition definition) {
         super.prepareSynchronization(status, definition);
         if (status.hasTransaction() && status.isNewSynchronization()) {
-            JoinedConnections.current().ifPresent(joined -> joined.entered(status));
+            ConnectionWork.current().entered(status);
         }
         if (IncomingCall.current().isPresent() && !status.isNewTransaction()) {
             TransactionOptions own = options(definition);
@@ -218,13 +200,13 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
         if (status.hasTransaction() && status.isNewSynchronization()) {
-            JoinedConnections.current().ifPresent(JoinedConnections::beforeCommit);
+            ConnectionWork.current().beforeCommit();
         }
-        AutoCommittedSql.observe();
+        ConnectionWork.current().inspectSynchronizations();
         CalledMethods.current().ifPresent(methods -> methods.commit(status));
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
-                && transaction(status).current().joined().stream().noneMatch(JoinedResource::takesEntities)) {
+                && !transaction(status).current().work().takesEntities()) {
             try {
                 UnboundEntityManagers.requireNone(
                         TransactionSynchronizationManager.getSynchronizations(),
@@ -247,7 +229,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
-        AutoCommittedSql.observe();
+        ConnectionWork.current().inspectSynchronizations();
         CalledMethods.current().ifPresent(methods -> methods.rollback(status));
         ThreadTransaction current = transaction(status).current();
         if (current.transaction().rollbackCause().isEmpty()) {

@@ -12,11 +12,6 @@ public interface JoinedResource {
     /** Brings what is still to be written to the database, so that what is wrong shows before anybody prepares. */
     void flush();
 
-    /** Whether an {@code EntityManager} takes part by it, although no local transaction is active. */
-    default boolean takesEntities() {
-        return false;
-    }
-
     /** Whether the thread works in a local transaction with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} right now. */
     default boolean isBypassed() {
         return false;

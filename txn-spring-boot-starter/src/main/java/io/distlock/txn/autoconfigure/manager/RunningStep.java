@@ -16,10 +16,10 @@ public final class RunningStep {
 
     /** Marks this thread until the scope is closed. */
     public static Scope enter() {
-        AutoCommittedSql.observe();
+        ConnectionWork.current().inspectSynchronizations();
         Scope step = resume(true);
         return () -> {
-            AutoCommittedSql.observe();
+            ConnectionWork.current().inspectSynchronizations();
             step.close();
         };
     }

@@ -72,6 +72,16 @@ public final class ThreadTransaction {
         return isCoordinated;
     }
 
+    /** Returns the work that the connection mode has attached. */
+    public ConnectionWork work() {
+        return (ConnectionWork) joined.getOrDefault(ConnectionWork.class, ConnectionWork.NONE);
+    }
+
+    /** Attaches the work of the connection mode, unless that has been done. */
+    public void attach(Supplier<? extends ConnectionWork> work) {
+        var unused = joined(ConnectionWork.class, work);
+    }
+
     /** What has joined for the key, made if need be. */
     public JoinedResource joined(Object key, Supplier<? extends JoinedResource> maker) {
         JoinedResource present = joined.get(key);

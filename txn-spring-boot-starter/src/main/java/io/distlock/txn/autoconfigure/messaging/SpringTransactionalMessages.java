@@ -3,7 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedConnections;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
@@ -61,14 +61,13 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         if (ThreadTransaction.isEnding(distributed.get())) {
             throw LocalOutbox.tooLate();
         }
-        Optional<JoinedConnections> joined = JoinedConnections.current();
-        if (joined.isPresent() && !participant.hasBranchOf(distributed.get())) {
+        ConnectionWork work = ConnectionWork.current();
+        if (!participant.hasBranchOf(distributed.get())) {
             var unused = participant.branchOf(distributed.get());
-            joined.get().messageBranchOpened();
+            work.messageBranchOpened();
         }
-        // Without joined connections, an incoming call has no savepoints, and a synchronization would make it wait for
-        // its outcome.
-        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || joined.isPresent());
+        // Without local transactions, a synchronization would only make an incoming call wait for its outcome.
+        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || work.runsLocalTransactions());
     }
 
     private String add(Transaction transaction, Function<String, StoredMessage> stored, boolean canRollBackInPart) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.database.ResourceBeans;
 import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
@@ -55,17 +56,24 @@ import org.springframework.util.function.SingletonSupplier;
 @EnableConfigurationProperties(XaProperties.class)
 public final class DistributedTransactionXaAutoConfiguration {
 
+    /** Attaches nothing at first: {@link SpringTransactionContext} does that when a resource asks JTA for the transaction. */
+    @Bean
+    ConnectionMode jtaConnectionMode() {
+        return (transaction, suspendsLocal) -> {};
+    }
+
     @Bean
     @ConditionalOnMissingBean(TransactionManager.class)
     XaTransactionManager jtaTransactionManagerOfEngines(
             TransactionEngines engines,
             DistributedTransactionProperties properties,
-            ConfigurableListableBeanFactory beans) {
+            ConfigurableListableBeanFactory beans,
+            Environment environment) {
         return new XaTransactionManager(
                 new SpringTransactionContext(
                         engines,
                         new LockWaitLimit(properties.lockWait()),
-                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false))),
+                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false)), ServiceList.atomicity(environment)),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 

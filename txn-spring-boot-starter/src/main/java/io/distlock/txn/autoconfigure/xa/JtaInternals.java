@@ -17,6 +17,6 @@ final class JtaInternals {
         LibraryInternals.of("the PostgreSQL driver")
                 .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
                 .checkOrWarn(logger, "A COMMIT or ROLLBACK statement inside a transaction is not detected.");
-        HibernateSessions.checkInternals("io.distlock.txn.autoconfigure.incoming.HibernateFlushing");
+        HibernateSessions.checkInternals("io.distlock.txn.autoconfigure.xa.HibernateFlushing");
     }
 }

@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.incoming.PersistenceContexts;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
@@ -27,15 +27,13 @@ import org.springframework.util.ClassUtils;
  */
 final class SpringTransactionContext implements TransactionContext {
 
-    private static final boolean HAS_JPA = Stream.of(
-                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
-            .allMatch(type -> ClassUtils.isPresent(type, SpringTransactionContext.class.getClassLoader()));
-
     private final TransactionEngines engines;
     private final LockWaitLimit lockWait;
     private final FlushFailures flushFailures;
+    private final StrictMode strict;
 
-    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures) {
+    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures, StrictMode strict) {
+        this.strict = strict;
         this.flushFailures = flushFailures;
         this.engines = engines;
         this.lockWait = lockWait;
@@ -62,7 +60,7 @@ final class SpringTransactionContext implements TransactionContext {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
                 .ifPresent(
-                        managed -> managed.joined(XaTransaction.class, () -> new Joined(transaction, flushFailures)));
+                        managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, strict)));
     }
 
     @Override
@@ -132,69 +130,4 @@ final class SpringTransactionContext implements TransactionContext {
         return ThreadTransaction.current().filter(managed -> managed.transaction() == transaction);
     }
 
-    /** Confined to the thread of its transaction. */
-    private static final class Joined implements JoinedResource {
-
-        private final XaTransaction transaction;
-        private final FlushFailures flushFailures;
-        private Runnable resumeSessions = () -> {};
-        private @Nullable DataAccessException flushFailure;
-
-        Joined(XaTransaction transaction, FlushFailures flushFailures) {
-            this.transaction = transaction;
-            this.flushFailures = flushFailures;
-        }
-
-        /** XA sessions stay with their branch: each transaction has its own. */
-        @Override
-        public void suspend() {
-            if (HAS_JPA && transaction.transaction() instanceof IncomingCall) {
-                resumeSessions = PersistenceContexts.suspendOpenInView();
-            }
-        }
-
-        @Override
-        public void resume() {
-            resumeSessions.run();
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public boolean takesEntities() {
-            return true;
-        }
-
-        /** A failed flush is thrown, so that Spring rolls back and passes it on. An incoming call only votes no. */
-        @Override
-        public void beforeCompletion() {
-            transaction.beforeCompletion(failure -> {
-                flushFailure = flushFailures.translate(failure).orElse(null);
-                return flushFailure == null ? failure : flushFailure;
-            });
-            if (flushFailure != null && !(transaction.transaction() instanceof IncomingCall)) {
-                throw flushFailure;
-            }
-        }
-
-        /** An incoming call learns its outcome later, through Spring's synchronizations. */
-        @Override
-        public void ending() {
-            if (transaction.transaction() instanceof IncomingCall call
-                    && call.rollbackCause().isEmpty()
-                    && TransactionSynchronizationManager.isSynchronizationActive()) {
-                transaction.takeSynchronizations().stream()
-                        .map(JtaCompletion::of)
-                        .forEach(TransactionSynchronizationManager::registerSynchronization);
-            }
-        }
-
-        /** Until its synchronization completes, a Hibernate session that is open in view joins no other transaction and never flushes. */
-        @Override
-        public void ended() {
-            transaction.completeIfSettled(JtaCompletion::isOfResourceManager);
-            transaction.ended();
-        }
-    }
 }

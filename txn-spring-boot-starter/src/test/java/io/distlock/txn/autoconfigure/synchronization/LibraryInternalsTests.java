@@ -38,7 +38,7 @@ class LibraryInternalsTests {
             StringBuilder warnings = new StringBuilder();
             LibraryInternals.of("Hibernate")
                     .calledBy("io.distlock.txn.autoconfigure.database.HibernateSessions")
-                    .calledBy("io.distlock.txn.autoconfigure.incoming.HibernateFlushing")
+                    .calledBy("io.distlock.txn.autoconfigure.xa.HibernateFlushing")
                     .calledBy("io.distlock.txn.autoconfigure.joined.JpaWork")
                     .checkOrWarn(
                             new NoOpLog() {

@@ -1,5 +1,7 @@
-package io.distlock.txn.autoconfigure.incoming;
+package io.distlock.txn.autoconfigure.xa;
 
+import org.apache.commons.logging.LogFactory;
+import io.distlock.spring.settings.StrictMode;
 import jakarta.persistence.EntityManager;
 import java.io.Serial;
 import java.util.IdentityHashMap;
@@ -16,11 +18,11 @@ import org.springframework.orm.jpa.EntityManagerProxy;
  */
 final class HibernateFlushing {
 
-    private final CallWarnings warnings;
+    private final StrictMode strict;
     private final IdentityHashMap<SessionImplementor, FlushMode> paused = new IdentityHashMap<>();
 
-    HibernateFlushing(CallWarnings warnings) {
-        this.warnings = warnings;
+    HibernateFlushing(StrictMode strict) {
+        this.strict = strict;
     }
 
     void pause(EntityManager manager) {
@@ -41,7 +43,7 @@ final class HibernateFlushing {
         paused.forEach((session, mode) -> {
             if (session.isOpenOrWaitingForAutoClose() && mayHaveQueuedActions(session)) {
                 session.setHibernateFlushMode(mode);
-                session.addEventListeners(new ChangeListener(warnings));
+                session.addEventListeners(new ChangeListener(strict));
             }
         });
         usedOutsideMethods.forEach(this::reportChanges);
@@ -49,7 +51,7 @@ final class HibernateFlushing {
 
     /** Reports the modified entities that later flushes find. */
     void reportChanges(EntityManager manager) {
-        sessionOf(manager).ifPresent(session -> session.addEventListeners(new ChangeListener(warnings)));
+        sessionOf(manager).ifPresent(session -> session.addEventListeners(new ChangeListener(strict)));
     }
 
     @SuppressWarnings("removal") // isDirty() rejects a closed session
@@ -72,16 +74,20 @@ final class HibernateFlushing {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        private final transient CallWarnings warnings;
+        private final transient StrictMode strict;
 
-        ChangeListener(CallWarnings warnings) {
-            this.warnings = warnings;
+        ChangeListener(StrictMode strict) {
+            this.strict = strict;
         }
 
         @Override
         public void dirtyCalculationEnd(boolean dirty) {
             if (dirty) {
-                warnings.entityChangedOutsideMethod();
+                strict.report(
+                        LogFactory.getLog(HibernateFlushing.class),
+                        "An incoming call changed a JPA entity outside any @Transactional method. Its branch writes that change, which a call without a"
+                                + " distributed transaction would not.",
+                        "Move the change into a @Transactional method, or load the entity in a read-only one if it must not be written.");
             }
         }
     }

@@ -1,5 +1,10 @@
-package io.distlock.txn.autoconfigure.manager;
+package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
@@ -12,7 +17,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * evidence is the synchronization that Spring registers for such a connection, also for MyBatis. It does not distinguish reads from writes,
  * so strict mode rejects nothing. Confined to the thread of the transaction.
  */
-public final class AutoCommittedSql implements JoinedResource {
+final class AutoCommittedSql implements ConnectionWork {
 
     private static final Log logger = LogFactory.getLog(AutoCommittedSql.class);
 
@@ -33,23 +38,6 @@ public final class AutoCommittedSql implements JoinedResource {
         this.warnings = warnings;
     }
 
-    /** Checks this thread's synchronizations. Call it before they are hidden or removed, and at both ends of a {@code @Try} method. */
-    public static void observe() {
-        ThreadTransaction.current()
-                .flatMap(transaction -> transaction.joined(AutoCommittedSql.class))
-                .map(AutoCommittedSql.class::cast)
-                .ifPresent(AutoCommittedSql::check);
-    }
-
-    @Override
-    public void suspend() {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public void flush() {}
-
     @Override
     public void beforeCompletion() {
         isCommitting = true;
@@ -57,7 +45,7 @@ public final class AutoCommittedSql implements JoinedResource {
 
     @Override
     public void ending() {
-        check();
+        inspectSynchronizations();
     }
 
     /** An incoming call without branches never learns the outcome, so it warns at its vote. */
@@ -83,7 +71,8 @@ public final class AutoCommittedSql implements JoinedResource {
         }
     }
 
-    private void check() {
+    @Override
+    public void inspectSynchronizations() {
         if (origin == Origin.NONE
                 && TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.getSynchronizations().stream()

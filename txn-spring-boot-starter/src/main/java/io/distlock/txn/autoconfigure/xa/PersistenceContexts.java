@@ -1,5 +1,6 @@
-package io.distlock.txn.autoconfigure.incoming;
+package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -18,13 +19,13 @@ import org.springframework.util.ClassUtils;
  * Ends the JPA persistence contexts of an incoming call with each outermost method, as its own transaction would. Otherwise, later methods
  * would get stale entities, and changes to detached ones would be written. Needs Spring ORM and XA. Confined to the thread of the call.
  */
-public final class PersistenceContexts {
+final class PersistenceContexts {
 
     private final @Nullable HibernateFlushing hibernate;
 
-    PersistenceContexts(CallWarnings warnings) {
+    PersistenceContexts(StrictMode strict) {
         this.hibernate = ClassUtils.isPresent("org.hibernate.Session", PersistenceContexts.class.getClassLoader())
-                ? new HibernateFlushing(warnings)
+                ? new HibernateFlushing(strict)
                 : null;
     }
 
@@ -32,7 +33,7 @@ public final class PersistenceContexts {
      * Unbinds open-in-view contexts, which joined the call's transaction when they opened, and returns what binds them again. Spring suspends
      * only those in use, so a separate transaction, such as a TCC try, would otherwise write into the suspended one.
      */
-    public static Runnable suspendOpenInView() {
+    static Runnable suspendOpenInView() {
         Map<Object, Object> joined = new HashMap<>();
         TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
             if (resource instanceof EntityManagerHolder holder
@@ -86,7 +87,7 @@ public final class PersistenceContexts {
     /** A closed context stays joined and would flush at the vote, so it is cleared first. That of open-in-view stays open. */
     private static void end() {
         owned().forEach(EntityManager::clear);
-        DataAccessScope.release(Synchronizations.take(PersistenceContexts::isForEntityManager));
+        Synchronizations.release(Synchronizations.take(PersistenceContexts::isForEntityManager));
     }
 
     private static List<EntityManager> owned() {

@@ -1,0 +1,18 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import io.distlock.txn.autoconfigure.manager.ConnectionMode;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+
+/** The mode in which the application's own pools and transaction managers join. Thread-safe. */
+record JoinedMode(JoinedTransaction.Setup setup) implements ConnectionMode {
+
+    @Override
+    public void begun(ThreadTransaction transaction, boolean suspendsLocal) {
+        transaction.attach(() -> new JoinedTransaction(transaction, setup, suspendsLocal));
+    }
+
+    @Override
+    public boolean canNestInLocalTransaction() {
+        return true;
+    }
+}

@@ -1,0 +1,84 @@
+package io.distlock.txn.autoconfigure.manager;
+
+import io.distlock.txn.TransactionCoordinator.Scope;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+
+/**
+ * The application's database work in one distributed transaction, as its {@link ConnectionMode} tracks it. The defaults are those of a mode
+ * that needs to do nothing. Confined to the thread of the transaction.
+ */
+public interface ConnectionWork extends JoinedResource {
+
+    /** Stands in while no mode has attached its own. */
+    ConnectionWork NONE = new ConnectionWork() {};
+
+    /** Returns that of this thread's transaction. */
+    static ConnectionWork current() {
+        return ThreadTransaction.current().map(ThreadTransaction::work).orElse(NONE);
+    }
+
+    @Override
+    default void suspend() {}
+
+    @Override
+    default void resume() {}
+
+    @Override
+    default void flush() {}
+
+    @Override
+    default void ending() {}
+
+    // -- @DistributedTransaction methods
+
+    /** The distributed transaction manager has activated synchronization for a method. */
+    default void entered(DefaultTransactionStatus status) {}
+
+    /** That method is about to commit. */
+    default void beforeCommit() {}
+
+    /** Called before the thread's synchronizations are hidden or removed, and at both ends of a {@code @Try} method. */
+    default void inspectSynchronizations() {}
+
+    /** Whether an {@code EntityManager} takes part, although no local transaction is active. */
+    default boolean takesEntities() {
+        return false;
+    }
+
+    // -- messages
+
+    /** A branch for messages was opened. It does not prevent a local rollback, which withdraws the messages that it covers. */
+    default void messageBranchOpened() {}
+
+    // -- incoming calls
+
+    /**
+     * Whether a handler runs local transactions of its own. They can roll back separately, and their after-callbacks reach the distributed
+     * transaction only when it ends.
+     */
+    default boolean runsLocalTransactions() {
+        return false;
+    }
+
+    /** Prepares the thread for the handler, until the scope is closed. */
+    default Scope enterHandler() {
+        return () -> {};
+    }
+
+    /** A method begins that would have begun a transaction if the call had carried none. */
+    default void beforeCalledMethod(boolean readOnly) {}
+
+    /** That method has returned, and may have written. */
+    default void flushCalledMethod() {}
+
+    /** That method has ended, either way. */
+    default void afterCalledMethod() {}
+
+    /** The handler has returned. */
+    default void beforeVote(boolean canCommit) {}
+
+    /** Whether a call that has failed may have left work. A mode that cannot tell reads from writes counts both arguments. */
+    default boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
+        return hasBranches || isServerError;
+    }
+}

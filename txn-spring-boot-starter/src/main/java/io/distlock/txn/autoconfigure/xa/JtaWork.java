@@ -1,0 +1,111 @@
+package io.distlock.txn.autoconfigure.xa;
+
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.xa.XaTransaction;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/** Connects the JTA view of a distributed transaction with Spring's, once a resource has asked for it. Confined to its thread. */
+final class JtaWork implements ConnectionWork {
+
+    private static final boolean HAS_JPA = Stream.of(
+                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
+            .allMatch(type -> ClassUtils.isPresent(type, JtaWork.class.getClassLoader()));
+
+    private final XaTransaction transaction;
+    private final FlushFailures flushFailures;
+
+    /** Present in an incoming call, if the application has JPA. */
+    private final Optional<PersistenceContexts> contexts;
+
+    private Runnable resumeSessions = () -> {};
+    private @Nullable DataAccessException flushFailure;
+
+    JtaWork(XaTransaction transaction, FlushFailures flushFailures, StrictMode strict) {
+        this.transaction = transaction;
+        this.flushFailures = flushFailures;
+        this.contexts = HAS_JPA && transaction.transaction() instanceof IncomingCall
+                ? Optional.of(new PersistenceContexts(strict))
+                : Optional.empty();
+    }
+
+    /** XA sessions stay with their branch: each transaction has its own. */
+    @Override
+    public void suspend() {
+        if (contexts.isPresent()) {
+            resumeSessions = PersistenceContexts.suspendOpenInView();
+        }
+    }
+
+    @Override
+    public void resume() {
+        resumeSessions.run();
+    }
+
+    @Override
+    public boolean takesEntities() {
+        return true;
+    }
+
+    @Override
+    public void beforeCalledMethod(boolean readOnly) {
+        contexts.ifPresent(jpa -> jpa.beforeMethod(readOnly));
+    }
+
+    @Override
+    public void flushCalledMethod() {
+        contexts.ifPresent(jpa -> jpa.flush());
+    }
+
+    @Override
+    public void afterCalledMethod() {
+        contexts.ifPresent(jpa -> jpa.afterMethod());
+    }
+
+    @Override
+    public void beforeVote(boolean canCommit) {
+        contexts.ifPresent(jpa -> {
+            if (canCommit) {
+                jpa.beforeVote();
+            }
+            jpa.forgetClosed();
+        });
+    }
+
+        /** A failed flush is thrown, so that Spring rolls back and passes it on. An incoming call only votes no. */
+        @Override
+        public void beforeCompletion() {
+            transaction.beforeCompletion(failure -> {
+                flushFailure = flushFailures.translate(failure).orElse(null);
+                return flushFailure == null ? failure : flushFailure;
+            });
+            if (flushFailure != null && !(transaction.transaction() instanceof IncomingCall)) {
+                throw flushFailure;
+            }
+        }
+
+        /** An incoming call learns its outcome later, through Spring's synchronizations. */
+        @Override
+        public void ending() {
+            if (transaction.transaction() instanceof IncomingCall call
+                    && call.rollbackCause().isEmpty()
+                    && TransactionSynchronizationManager.isSynchronizationActive()) {
+                transaction.takeSynchronizations().stream()
+                        .map(JtaCompletion::of)
+                        .forEach(TransactionSynchronizationManager::registerSynchronization);
+            }
+        }
+
+        /** Until its synchronization completes, a Hibernate session that is open in view joins no other transaction and never flushes. */
+        @Override
+        public void ended() {
+            transaction.completeIfSettled(JtaCompletion::isOfResourceManager);
+            transaction.ended();
+        }
+}
