@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.optimistic;
 
+import io.distlock.spring.IsolationGuard;
 import io.distlock.lock.interceptor.call.SpringAfterTransaction;
 import io.distlock.spring.DeferredCommit;
 import java.lang.reflect.Method;
@@ -38,7 +39,12 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
         DeferredCommit.register(new Attempt(call));
     }
 
-    private record Attempt(OptimisticCallInTransaction call) implements TransactionSynchronization, AutoCloseable {
+    private record Attempt(OptimisticCallInTransaction call) implements TransactionSynchronization, IsolationGuard, AutoCloseable {
+
+        @Override
+        public boolean needsOutcome() {
+            return true;
+        }
 
         /** The transaction completes on another thread, so later commits of this one must not concern the attempt. */
         @Override

@@ -4,6 +4,8 @@ import static org.springframework.transaction.support.TransactionSynchronization
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
 
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
@@ -43,8 +45,8 @@ final class CallCompletion implements EarlierCalls {
     private boolean needsOutcome;
     private boolean reliesOnBranches;
     private OutcomeMarkers.@Nullable Marker marker;
-    private @Nullable AfterCallbacks guards;
-    private @Nullable AfterCallbacks callbacks;
+    private @Nullable DetachedCallbacks guards;
+    private @Nullable DetachedCallbacks callbacks;
 
     /** To be created on the thread of the call, before its transaction begins. */
     CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa, StrictMode strict) {
@@ -73,7 +75,9 @@ final class CallCompletion implements EarlierCalls {
 
     /** Ensures that the outcome can be determined later, if a callback needs it. A failure makes the call vote no. */
     void beforeVote() {
-        Optional<TransactionSynchronization> callback = AfterCallbacks.firstNeedingOutcome();
+        Optional<TransactionSynchronization> callback = TransactionSynchronizationManager.getSynchronizations().stream()
+                .filter(synchronization -> !onlyGuards(synchronization) && Synchronizations.followsOutcome(synchronization))
+                .findFirst();
         needsOutcome = callback.isPresent();
         reliesOnBranches = !rememberingBranches().isEmpty();
         if (callback.isEmpty() || reliesOnBranches) {
@@ -102,17 +106,17 @@ final class CallCompletion implements EarlierCalls {
     /** The call has voted yes. Locks wait only for XA work, whose writes are not visible yet. */
     void voted() {
         if (call.ownBranches().stream().noneMatch(this::isXa)) {
-            guards = AfterCallbacks.detach(IsolationGuard.class::isInstance);
+            guards = DetachedCallbacks.take(CallCompletion::onlyGuards).leaveThread();
         }
-        callbacks = AfterCallbacks.detach(synchronization -> true);
+        callbacks = DetachedCallbacks.take(synchronization -> true).leaveThread();
     }
 
     /** The transaction has left this thread. */
     void leave(BranchWatcher watcher) {
         if (guards != null && !guards.isEmpty()) {
-            guards.run(call.branch(), STATUS_UNKNOWN);
+            run(guards, STATUS_UNKNOWN);
         }
-        AfterCallbacks waiting = callbacks;
+        DetachedCallbacks waiting = callbacks;
         if (waiting != null && !waiting.isEmpty()) {
             waiting.takeResourcesExcept(boundBefore);
             watcher.watch(
@@ -121,9 +125,9 @@ final class CallCompletion implements EarlierCalls {
     }
 
     /** Throws, to be retried, only before any callback has run. */
-    private void complete(AfterCallbacks waiting) {
+    private void complete(DetachedCallbacks waiting) {
         int status = needsOutcome ? outcome() : STATUS_UNKNOWN;
-        waiting.run(call.branch(), status);
+        run(waiting, status);
         if (marker != null && status == STATUS_COMMITTED) {
             try {
                 marker.delete();
@@ -131,6 +135,14 @@ final class CallCompletion implements EarlierCalls {
                 logger.warn("The outcome marker of %s remains in distlock_txn_branch: %s".formatted(call.branch(), e));
             }
         }
+    }
+
+    private void run(DetachedCallbacks detached, int status) {
+        detached.complete(status, failure -> logger.error("Branch %s has committed, but one of its after-commit callbacks failed".formatted(call.branch()), failure));
+    }
+
+    private static boolean onlyGuards(TransactionSynchronization synchronization) {
+        return synchronization instanceof IsolationGuard guard && !guard.needsOutcome();
     }
 
     private int outcome() {

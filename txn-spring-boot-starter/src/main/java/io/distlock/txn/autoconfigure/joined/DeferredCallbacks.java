@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.spring.IsolationGuard;
+import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayList;
@@ -43,14 +45,11 @@ final class DeferredCallbacks {
 
     /** Takes the after-callbacks of a local transaction, with the resources that they would have unbound at its completion. */
     void takeFromThread(Predicate<TransactionSynchronization> filter, Set<Object> boundBefore) {
-        List<TransactionSynchronization> taken = Synchronizations.take(filter.and(Synchronizations::followsOutcome));
-        Map<Object, Object> resources = new HashMap<>();
-        if (!taken.stream().allMatch(DeferredCallbacks::isOfLock)) {
-            resources.putAll(TransactionSynchronizationManager.getResourceMap());
-            resources.keySet().removeAll(boundBefore);
-            resources.keySet().forEach(TransactionSynchronizationManager::unbindResource);
+        DetachedCallbacks taken = DetachedCallbacks.take(filter);
+        if (taken.mayOwnResources()) {
+            taken.takeResourcesExcept(boundBefore);
         }
-        taken.forEach(one -> deferred.add(isOfLock(one) ? one : new Deferred(one, resources)));
+        deferred.addAll(taken.forRegistration());
     }
 
     /** Independent work begins, whose commits must not concern the locks of the distributed transaction. */
@@ -78,68 +77,13 @@ final class DeferredCallbacks {
         } else if (!waiting.isEmpty()) {
             Synchronizations.replace(
                     Stream.concat(TransactionSynchronizationManager.getSynchronizations().stream(), waiting.stream())
-                            .sorted(Comparator.comparing(DeferredCallbacks::isOfLock))
+                            .sorted(Comparator.comparing(IsolationGuard.class::isInstance))
                             .toList());
         }
     }
 
     private Stream<TransactionSynchronization> locks() {
-        return Stream.concat(added.stream(), deferred.stream()).filter(DeferredCallbacks::isOfLock);
+        return Stream.concat(added.stream(), deferred.stream()).filter(IsolationGuard.class::isInstance);
     }
 
-    private static boolean isOfLock(TransactionSynchronization synchronization) {
-        return SynchronizationKind.LOCK.matches(synchronization);
-    }
-
-    /**
-     * Binds the resources of a local transaction around each of its callbacks, because another one may have used the same keys since. It is
-     * compared by identity, so that Spring calls a synchronization once for each transaction that registered it.
-     */
-    private static final class Deferred implements TransactionSynchronization {
-
-        private final TransactionSynchronization synchronization;
-        private final Map<Object, Object> resources;
-
-        Deferred(TransactionSynchronization synchronization, Map<Object, Object> resources) {
-            this.synchronization = synchronization;
-            this.resources = resources;
-        }
-
-        @Override
-        public int getOrder() {
-            return synchronization.getOrder();
-        }
-
-        @Override
-        public void afterCommit() {
-            run(synchronization::afterCommit);
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            run(() -> synchronization.afterCompletion(status));
-        }
-
-        private void run(Runnable callback) {
-            Map<Object, Object> others = unbind();
-            resources.forEach(TransactionSynchronizationManager::bindResource);
-            try {
-                callback.run();
-            } finally {
-                resources.keySet().retainAll(unbind().keySet());
-                others.forEach(TransactionSynchronizationManager::bindResource);
-            }
-        }
-
-        private Map<Object, Object> unbind() {
-            Map<Object, Object> unbound = new HashMap<>();
-            for (Object key : resources.keySet()) {
-                Object resource = TransactionSynchronizationManager.unbindResourceIfPossible(key);
-                if (resource != null) {
-                    unbound.put(key, resource);
-                }
-            }
-            return unbound;
-        }
-    }
 }

@@ -1,0 +1,139 @@
+package io.distlock.txn.autoconfigure.synchronization;
+
+import io.distlock.spring.IsolationGuard;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * Synchronizations that were taken from a transaction to wait for a later outcome, with the resources that they have bound, such as a Kafka
+ * producer. Confined to one thread at a time.
+ */
+public final class DetachedCallbacks {
+
+    private final List<TransactionSynchronization> synchronizations;
+    private final Map<Object, Object> resources = new HashMap<>();
+
+    private DetachedCallbacks(List<TransactionSynchronization> synchronizations) {
+        this.synchronizations = synchronizations;
+    }
+
+    /** Takes the matching after-callbacks from this thread's transaction, which Spring then completes without them. */
+    public static DetachedCallbacks take(Predicate<TransactionSynchronization> filter) {
+        return new DetachedCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
+    }
+
+    public boolean isEmpty() {
+        return synchronizations.isEmpty();
+    }
+
+    /** Whether any of them is not a lock. Locks bind no resources of their own. */
+    public boolean mayOwnResources() {
+        return !synchronizations.stream().allMatch(IsolationGuard.class::isInstance);
+    }
+
+    /** Unbinds the resources that the callbacks would have unbound at their completion. */
+    public void takeResourcesExcept(Set<Object> boundBefore) {
+        Map<Object, Object> bound = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
+        bound.keySet().removeAll(boundBefore);
+        resources.putAll(unbind(bound.keySet()));
+    }
+
+    /** Announces that the callbacks will run on another thread. */
+    public DetachedCallbacks leaveThread() {
+        synchronizations.forEach(Synchronizations::leaveThread);
+        return this;
+    }
+
+    /** Returns synchronizations for a later transaction of this thread. Locks keep their identity. */
+    public List<TransactionSynchronization> forRegistration() {
+        return synchronizations.stream()
+                .map(one -> one instanceof IsolationGuard ? one : new WithResources(one))
+                .toList();
+    }
+
+    /**
+     * Calls them as a transaction manager would, on a thread without a transaction.
+     *
+     * @param onFailure receives what an {@code afterCommit} throws, so that the others still run
+     */
+    public void complete(int status, Consumer<RuntimeException> onFailure) {
+        withResources(() -> {
+            Synchronizations.replace(synchronizations);
+            try {
+                for (TransactionSynchronization synchronization : synchronizations) {
+                    if (synchronization instanceof IsolationGuard guard) {
+                        guard.enterThread();
+                    }
+                }
+                if (status == TransactionSynchronization.STATUS_COMMITTED) {
+                    synchronizations.forEach(synchronization -> afterCommit(synchronization, onFailure));
+                }
+            } finally {
+                TransactionSynchronizationUtils.invokeAfterCompletion(Synchronizations.deactivate(), status);
+            }
+        });
+    }
+
+    private static void afterCommit(TransactionSynchronization synchronization, Consumer<RuntimeException> onFailure) {
+        try {
+            synchronization.afterCommit();
+        } catch (RuntimeException e) {
+            onFailure.accept(e);
+        }
+    }
+
+    /** Another transaction may have bound the same keys since. A resource that a callback unbinds is not bound again. */
+    private void withResources(Runnable callback) {
+        Map<Object, Object> others = unbind(resources.keySet());
+        resources.forEach(TransactionSynchronizationManager::bindResource);
+        try {
+            callback.run();
+        } finally {
+            resources.keySet().retainAll(unbind(resources.keySet()).keySet());
+            others.forEach(TransactionSynchronizationManager::bindResource);
+        }
+    }
+
+    private static Map<Object, Object> unbind(Set<Object> keys) {
+        Map<Object, Object> unbound = new HashMap<>();
+        for (Object key : keys) {
+            Object resource = TransactionSynchronizationManager.unbindResourceIfPossible(key);
+            if (resource != null) {
+                unbound.put(key, resource);
+            }
+        }
+        return unbound;
+    }
+
+    /** Compared by identity, so that Spring calls a synchronization once for each transaction that registered it. */
+    private final class WithResources implements TransactionSynchronization {
+
+        private final TransactionSynchronization synchronization;
+
+        WithResources(TransactionSynchronization synchronization) {
+            this.synchronization = synchronization;
+        }
+
+        @Override
+        public int getOrder() {
+            return synchronization.getOrder();
+        }
+
+        @Override
+        public void afterCommit() {
+            withResources(synchronization::afterCommit);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            withResources(() -> synchronization.afterCompletion(status));
+        }
+    }
+}
