@@ -547,7 +547,9 @@
               io.distlock.txn.autoconfigure.synchronization,
               io.distlock.txn.autoconfigure.testcontext,
               io.distlock.txn.job,
-              io.distlock.txn.log
+              io.distlock.txn.log,
+              io.distlock.txn.tcc.codec,
+              io.distlock.txn.xa.joined
             </excludePackageNames>
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

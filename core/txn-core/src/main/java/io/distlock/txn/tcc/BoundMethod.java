@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.BranchId;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;

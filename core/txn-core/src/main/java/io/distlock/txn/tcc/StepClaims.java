@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.txn.tcc.codec.ArgumentRecord;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,9 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.txn.tcc.codec.ResultCodec;
+import io.distlock.txn.tcc.codec.ArgumentWarnings;
+import io.distlock.txn.tcc.codec.ArgumentRecord;
+import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;

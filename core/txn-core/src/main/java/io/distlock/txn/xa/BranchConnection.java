@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The pooled connection of one branch. It returns to its pool once, as it was borrowed or not at all. Thread-safe. */
-final class BranchConnection implements XaBranch.Release {
+public final class BranchConnection implements XaBranch.Release {
 
     private static final Logger log = LoggerFactory.getLogger(BranchConnection.class);
 
     /** Undoes the changes to the settings of a connection. */
-    interface Restore {
+    public interface Restore {
         void run() throws SQLException;
     }
 
@@ -30,7 +30,7 @@ final class BranchConnection implements XaBranch.Release {
     private volatile boolean isOverdue;
 
     /** @param evict makes the pool drop a connection, before it is closed */
-    BranchConnection(
+    public BranchConnection(
             Connection connection, UnpooledXaDataSource.XaLink link, Consumer<Connection> evict, Restore restore) {
         this.connection = connection;
         this.link = link;
@@ -47,11 +47,11 @@ final class BranchConnection implements XaBranch.Release {
         return link.work();
     }
 
-    ConnectionLockWait lockWait() {
+    public ConnectionLockWait lockWait() {
         return lockWait;
     }
 
-    boolean isBack() {
+    public boolean isBack() {
         return isBack.get();
     }
 
@@ -59,8 +59,8 @@ final class BranchConnection implements XaBranch.Release {
         return isOverdue;
     }
 
-    /** @param owner describes the transaction */
-    void requireUsable(Object owner, Transaction transaction) throws SQLException {
+    /** Fails if the connection has returned to its pool or was cut off. The owner describes the transaction. */
+    public void requireUsable(Object owner, Transaction transaction) throws SQLException {
         if (isBack()) {
             throw new SQLException("Connection of %s has ended with it".formatted(owner), "08003");
         }
@@ -97,7 +97,7 @@ final class BranchConnection implements XaBranch.Release {
     }
 
     /** Returns the connection to its pool. Idempotent. */
-    void giveBack(boolean broken) {
+    public void giveBack(boolean broken) {
         end.lock();
         try {
             if (isBack.getAndSet(true)) {

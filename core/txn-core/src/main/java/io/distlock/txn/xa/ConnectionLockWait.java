@@ -82,7 +82,7 @@ public final class ConnectionLockWait {
     }
 
     /** PostgreSQL undoes the limit with the work after a savepoint. */
-    void rolledBackToSavepoint() {
+    public void rolledBackToSavepoint() {
         applied = null;
     }
 

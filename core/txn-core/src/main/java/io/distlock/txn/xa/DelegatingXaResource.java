@@ -5,11 +5,11 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /** Forwards every call to the resource of a driver. As thread-safe as that resource. */
-abstract class DelegatingXaResource implements XAResource {
+public abstract class DelegatingXaResource implements XAResource {
 
     private final XAResource driver;
 
-    DelegatingXaResource(XAResource driver) {
+    public DelegatingXaResource(XAResource driver) {
         this.driver = driver;
     }
 

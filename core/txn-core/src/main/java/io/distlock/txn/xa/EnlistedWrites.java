@@ -33,7 +33,7 @@ final class EnlistedWrites {
             return call.run();
         }
         writes.checkUse(database);
-        if (!hasWritten && JoinedStatement.effectOf(method, arguments) != SqlEffect.READ) {
+        if (!hasWritten && SqlEffect.ofCreation(method, arguments) != SqlEffect.READ) {
             hasWritten = true;
         }
         Object result = call.run();

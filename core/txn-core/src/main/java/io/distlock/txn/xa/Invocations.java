@@ -5,12 +5,12 @@ import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards the calls of JDBC proxies. */
-final class Invocations {
+public final class Invocations {
 
     private Invocations() {}
 
     /** Throws what the target throws. */
-    static @Nullable Object forward(Object target, Method method, @Nullable Object @Nullable [] arguments)
+    public static @Nullable Object forward(Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         try {
             return method.invoke(target, arguments);
@@ -20,7 +20,7 @@ final class Invocations {
     }
 
     /** A call of a JDBC method. */
-    interface Call {
+    public interface Call {
         @Nullable
         Object run() throws Throwable;
     }

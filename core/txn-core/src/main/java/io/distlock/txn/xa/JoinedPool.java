@@ -1,5 +1,8 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.engine.DatabaseWrites;
+import javax.transaction.xa.XAException;
+import io.distlock.txn.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -11,7 +14,7 @@ import javax.transaction.xa.XAResource;
 
 /**
  * An application's ordinary connection pool as an XA participant. PostgreSQL, MySQL, MariaDB and H2 prepare a connection with SQL, so it
- * needs no {@code XADataSource}. {@link JoinedWork} provides its connections. Thread-safe.
+ * needs no {@code XADataSource}. The package {@code joined} provides its connections. Thread-safe.
  */
 public final class JoinedPool {
 
@@ -49,12 +52,23 @@ public final class JoinedPool {
         return participant;
     }
 
-    BorrowedConnection borrow() throws SQLException {
-        return BorrowedConnection.of(pool.getConnection());
+    /** Identifies the database in the checks for dependent calls. */
+    public DatabaseWrites.Database database() {
+        return participant.sessions();
+    }
+
+    /** Borrows a connection from the pool. */
+    public Connection getConnection() throws SQLException {
+        return pool.getConnection();
+    }
+
+    /** Opens a branch on a borrowed connection. */
+    public XaBranch open(Transaction transaction, XAResource resource, BranchConnection connection, boolean detaches) throws XAException {
+        return participant.open(transaction, resource, connection, detaches);
     }
 
     /** Cached, because identifying a MySQL session takes a query. */
-    PlainSession sessionOf(Connection pooled) throws SQLException {
+    public PlainSession sessionOf(Connection pooled) throws SQLException {
         Connection physical = PlainSession.physicalOf(pooled);
         PlainSession session = sessions.get(physical);
         if (session == null) {

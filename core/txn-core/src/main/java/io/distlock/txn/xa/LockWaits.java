@@ -17,7 +17,7 @@ public final class LockWaits {
     private volatile @Nullable Duration always;
     private volatile @Nullable Duration acrossServices;
 
-    LockWaits(Transaction transaction) {
+    public LockWaits(Transaction transaction) {
         this.transaction = transaction;
     }
 
@@ -41,7 +41,7 @@ public final class LockWaits {
 
     /** Executes a statement under the current limit. That can begin with a remote call, after the statement was prepared. */
     @Nullable
-    Object execute(ConnectionLockWait connection, Invocations.Call statement) throws Throwable {
+    public Object execute(ConnectionLockWait connection, Invocations.Call statement) throws Throwable {
         Optional<Duration> limit = current();
         if (limit.isEmpty()) {
             return statement.run();

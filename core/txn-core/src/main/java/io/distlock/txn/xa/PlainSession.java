@@ -16,7 +16,7 @@ import javax.transaction.xa.XAResource;
  *
  * @param detaches whether the connection is free once its branch is prepared
  */
-record PlainSession(Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
+public record PlainSession(Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
         implements UnpooledXaDataSource.XaLink {
 
     private static final List<Class<?>> DRIVERS = Stream.of(
@@ -27,8 +27,8 @@ record PlainSession(Connection physical, XAResource xaResource, SessionWork work
             .flatMap(PlainSession::load)
             .toList();
 
-    /** @throws SQLFeatureNotSupportedException if the database cannot prepare an ordinary connection */
-    static PlainSession of(Connection physical) throws SQLException {
+    /** Throws {@link SQLFeatureNotSupportedException} if the database cannot prepare an ordinary connection. */
+    public static PlainSession of(Connection physical) throws SQLException {
         SessionWork work = SessionWork.of(physical);
         Optional<PostgresSession> postgres = PostgresSession.of(physical);
         if (postgres.isPresent()) {
@@ -50,7 +50,7 @@ record PlainSession(Connection physical, XAResource xaResource, SessionWork work
         return new PlainSession(physical, resource, work, false, resource instanceof DetachingXaResource);
     }
 
-    static Connection physicalOf(Connection pooled) throws SQLException {
+    public static Connection physicalOf(Connection pooled) throws SQLException {
         for (Class<?> driver : DRIVERS) {
             if (pooled.isWrapperFor(driver)) {
                 return (Connection) pooled.unwrap(driver);
@@ -59,7 +59,7 @@ record PlainSession(Connection physical, XAResource xaResource, SessionWork work
         return pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
     }
 
-    boolean isPostgres() {
+    public boolean isPostgres() {
         return xaResource instanceof PostgresXaResource;
     }
 
@@ -67,7 +67,7 @@ record PlainSession(Connection physical, XAResource xaResource, SessionWork work
      * Closes the driver's connection, which rolls back what is not prepared. HikariCP evicts a connection only if it sees a call fail, and
      * with the MySQL drivers none does when the connection returns.
      */
-    void discard(Connection pooled) {
+    public void discard(Connection pooled) {
         try {
             physical.close();
         } catch (SQLException e) {

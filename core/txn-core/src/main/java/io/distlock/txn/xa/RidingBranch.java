@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The local transaction of a database in which the log is: it needs no prepare, since the decision is written in it. Confined to the
  * thread that ends the transaction.
  */
-final class RidingBranch implements LocalBranch {
+public final class RidingBranch implements LocalBranch {
 
     private static final Logger log = LoggerFactory.getLogger(RidingBranch.class);
 
@@ -22,7 +22,7 @@ final class RidingBranch implements LocalBranch {
     private final BranchConnection enlisted;
     private final JdbcDecisionLog decisions;
 
-    RidingBranch(String name, BranchConnection enlisted, JdbcDecisionLog decisions) {
+    public RidingBranch(String name, BranchConnection enlisted, JdbcDecisionLog decisions) {
         this.name = name;
         this.enlisted = enlisted;
         this.decisions = decisions;

@@ -8,7 +8,7 @@ import java.util.Optional;
  * What the session of a database can tell of a transaction's work in it. Between two works it watches nothing, so
  * that a connection which takes part in no transaction stays as it is. As thread-safe as the connection.
  */
-interface SessionWork {
+public interface SessionWork {
 
     static SessionWork of(Connection connection) throws SQLException {
         Optional<PostgresSession> postgres = PostgresSession.of(connection);
@@ -21,22 +21,22 @@ interface SessionWork {
     }
 
     /** Watches from here to {@link #end}. */
-    default void begin() throws SQLException {}
+    public default void begin() throws SQLException {}
 
     /** @throws SQLException if the work must not go on, before each of its statements */
-    default void requireOpen() throws SQLException {}
+    public default void requireOpen() throws SQLException {}
 
     /** @throws SQLException if the work must roll back, though the database would not tell it */
     default void requireUnharmed() throws SQLException {}
 
     /** Prepares to detect that the work ends its transaction through the driver's connection, between two checks. */
-    default void expose() throws SQLException {}
+    public default void expose() throws SQLException {}
 
     /** Whether the transaction is no longer the one that the work began in. Only a rollback may follow. */
-    default boolean wasEnded() {
+    public default boolean wasEnded() {
         return false;
     }
 
     /** May be repeated. */
-    default void end() {}
+    public default void end() {}
 }

@@ -1,10 +1,14 @@
 package io.distlock.txn.xa;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.sql.ResultSet;
+import java.lang.reflect.Method;
 import java.util.Locale;
 import java.util.Set;
 
 /** What a statement can do, as far as its text proves. A statement that is not certain to be a plain read counts as work. */
-enum SqlEffect {
+public enum SqlEffect {
     READ,
     /** For example, a procedure call, a locking read, or a query that calls an unknown function. */
     UNKNOWN,
@@ -31,6 +35,21 @@ enum SqlEffect {
             json_build_object json_contains json_object json_unquote jsonb_agg jsonb_build_object lpad ltrim md5 minute mod power
             rpad rtrim split_part sqrt str_to_date substring_index timestampadd timestampdiff to_date to_timestamp trunc
             unix_timestamp unnest""");
+
+    /** The least effect of the statement that a method of {@link java.sql.Connection} creates. An updatable result set can write. */
+    public static SqlEffect ofCreation(Method creator, @Nullable Object @Nullable [] arguments) {
+        if (arguments == null) {
+            return READ;
+        }
+        int concurrency = creator.getName().equals("createStatement") ? 1 : 2;
+        boolean isUpdatable = arguments.length > concurrency && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
+        return ofArguments(arguments).and(isUpdatable ? UNKNOWN : READ);
+    }
+
+    /** The effect of the SQL that a JDBC method takes as its first argument, if any. */
+    public static SqlEffect ofArguments(@Nullable Object @Nullable [] arguments) {
+        return arguments != null && arguments[0] instanceof String sql ? of(sql) : READ;
+    }
 
     static SqlEffect of(String sql) {
         String previous = null;
@@ -71,7 +90,7 @@ enum SqlEffect {
     }
 
     /** The greater of two effects. */
-    SqlEffect and(SqlEffect other) {
+    public SqlEffect and(SqlEffect other) {
         return compareTo(other) >= 0 ? this : other;
     }
 

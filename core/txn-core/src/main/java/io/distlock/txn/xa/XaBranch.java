@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * A branch whose session is in this process. Thread-safe: guarded by a lock that calls to the resource hold, since drivers take one at a
  * time anyway.
  */
-final class XaBranch {
+public final class XaBranch {
 
     private static final Logger log = LoggerFactory.getLogger(XaBranch.class);
 
@@ -142,7 +142,7 @@ final class XaBranch {
     }
 
     /** Rolls back the work of a branch with one session, and begins again under the same XID. */
-    void restart(BranchConnection.Restore between) throws XAException, SQLException {
+    public void restart(BranchConnection.Restore between) throws XAException, SQLException {
         lock.lock();
         try {
             requireWorking();

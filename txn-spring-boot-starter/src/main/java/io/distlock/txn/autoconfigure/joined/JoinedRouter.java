@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.txn.autoconfigure.database.Route;
-import io.distlock.txn.xa.JoinedWork;
+import io.distlock.txn.xa.joined.JoinedWork;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;

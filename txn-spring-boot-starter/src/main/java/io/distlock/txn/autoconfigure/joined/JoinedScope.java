@@ -3,7 +3,7 @@ package io.distlock.txn.autoconfigure.joined;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
-import io.distlock.txn.xa.JoinedWork;
+import io.distlock.txn.xa.joined.JoinedWork;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;

@@ -14,7 +14,7 @@ import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.JoinedPool;
-import io.distlock.txn.xa.JoinedWork;
+import io.distlock.txn.xa.joined.JoinedWork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
-import io.distlock.txn.xa.JoinedWork;
+import io.distlock.txn.xa.joined.JoinedWork;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

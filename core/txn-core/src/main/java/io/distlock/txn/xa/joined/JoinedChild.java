@@ -1,5 +1,6 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.Invocations;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;

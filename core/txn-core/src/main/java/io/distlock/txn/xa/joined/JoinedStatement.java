@@ -1,5 +1,7 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.Invocations;
 import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.InvocationHandler;
@@ -42,7 +44,7 @@ final class JoinedStatement implements InvocationHandler {
         this.owner = owner;
         this.handle = handle;
         this.creation = creation;
-        this.created = effectOf(creation.method, creation.arguments);
+        this.created = SqlEffect.ofCreation(creation.method, creation.arguments);
         this.connection = connection;
         this.statement = (Statement) Objects.requireNonNull(creation.on(connection.connection()));
     }
@@ -59,17 +61,6 @@ final class JoinedStatement implements InvocationHandler {
                 JoinedStatement.class.getClassLoader(),
                 new Class<?>[] {creator.getReturnType()},
                 new JoinedStatement(owner, handle, connection, new Call(creator, arguments)));
-    }
-
-    /** The least effect of the statement that a method of {@link Connection} creates. An updatable result set can write. */
-    static SqlEffect effectOf(Method creator, @Nullable Object @Nullable [] arguments) {
-        if (arguments == null) {
-            return SqlEffect.READ;
-        }
-        int concurrency = creator.getName().equals("createStatement") ? 1 : 2;
-        boolean isUpdatable =
-                arguments.length > concurrency && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
-        return effectOfText(arguments).and(isUpdatable ? SqlEffect.UNKNOWN : SqlEffect.READ);
     }
 
     @Override
@@ -118,7 +109,7 @@ final class JoinedStatement implements InvocationHandler {
 
     private @Nullable Object execute(Call call) throws Throwable {
         boolean isBatch = call.method.getName().endsWith("Batch");
-        SqlEffect effect = created.and(isBatch ? batch : effectOfText(call.arguments));
+        SqlEffect effect = created.and(isBatch ? batch : SqlEffect.ofArguments(call.arguments));
         try {
             return owner.execute(
                     this,
@@ -145,7 +136,7 @@ final class JoinedStatement implements InvocationHandler {
         String name = call.method.getName();
         switch (name) {
             case "addBatch" -> {
-                batch = batch.and(effectOfText(call.arguments));
+                batch = batch.and(SqlEffect.ofArguments(call.arguments));
                 if (call.arguments == null) {
                     isMovable = false; // only the last parameters are kept
                 } else {
@@ -175,10 +166,6 @@ final class JoinedStatement implements InvocationHandler {
         if (isForParameter && (arguments[1] instanceof InputStream || arguments[1] instanceof Reader)) {
             isMovable = false;
         }
-    }
-
-    private static SqlEffect effectOfText(@Nullable Object @Nullable [] arguments) {
-        return arguments != null && arguments[0] instanceof String sql ? SqlEffect.of(sql) : SqlEffect.READ;
     }
 
     /** A call that can be repeated on another target. */

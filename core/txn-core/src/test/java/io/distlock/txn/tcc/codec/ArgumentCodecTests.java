@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,7 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.LockWaits;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
@@ -141,7 +143,7 @@ public final class JoinedWork {
     /** Reports a statement that would miss the writes of another call. */
     void checkUse(JoinedPool pool) {
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().checkUse(pool.participant().sessions());
+            adopting.writes().checkUse(pool.database());
         }
     }
 
@@ -155,7 +157,7 @@ public final class JoinedWork {
         JoinedBranch branch = JoinedBranch.begin(this, pool, connection, isolation);
         branches.put(pool, branch);
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().track(pool.participant().sessions(), branch::hasWork);
+            adopting.writes().track(pool.database(), branch::hasWork);
         }
         return branch;
     }

@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -80,10 +80,10 @@ final class LostValues {
 
     private static boolean isValue(Object given) {
         return given instanceof Enum<?>
-                || given.getClass().getName().startsWith("java.")
+                || (given.getClass().getName().startsWith("java.")
                         && !(given instanceof Optional<?>
                                 || given instanceof Map<?, ?>
-                                || given instanceof Collection<?>);
+                                || given instanceof Collection<?>));
     }
 
     private static boolean isSame(Object given, @Nullable Object read) {

@@ -1,5 +1,13 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.XaBranch;
+import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.RidingBranch;
+import io.distlock.txn.xa.PlainSession;
+import io.distlock.txn.xa.Invocations;
+import io.distlock.txn.xa.DelegatingXaResource;
+import io.distlock.txn.xa.BranchConnection;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
@@ -89,7 +97,7 @@ final class JoinedBranch {
             work.context().enlist(new RidingBranch(pool.participant().name(), connection, decisions.get()));
             session.work().begin();
         } else {
-            xa = pool.participant().open(work.transaction(), new Resource(), connection, session.detaches());
+            xa = pool.open(work.transaction(), new Resource(), connection, session.detaches());
         }
     }
 

@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,17 +9,17 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads and extends recorded arguments without their classes. All versions ignore unknown fields after {@code arguments}. Stateless. */
-final class ArgumentRecord {
+public final class ArgumentRecord {
 
     /** The capacity of the smallest {@code arguments} column, in characters. */
-    static final int LENGTH_MAX = 1024 * 1024;
+    public static final int LENGTH_MAX = 1024 * 1024;
 
     private static final JsonMapper JSON = new JsonMapper();
 
     private ArgumentRecord() {}
 
     /** Appends a field; empty if the column has no room for it, or the text is not a record. */
-    static Optional<String> append(String text, String field, Object value) {
+    public static Optional<String> append(String text, String field, Object value) {
         if (!text.endsWith("}")) {
             return Optional.empty();
         }
@@ -29,7 +29,7 @@ final class ArgumentRecord {
     }
 
     /** As {@link #append}, but throws {@link IllegalArgumentException} if there is no room. */
-    static String extend(String text, String field, Object value) {
+    public static String extend(String text, String field, Object value) {
         return append(text, field, value)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "The arguments and the result of a try must not exceed %d characters of JSON together"
@@ -37,7 +37,7 @@ final class ArgumentRecord {
     }
 
     /** Returns the text of a top-level scalar field. */
-    static Optional<String> field(String text, String field) {
+    public static Optional<String> field(String text, String field) {
         try (JsonParser json = JSON.createParser(text)) {
             json.nextToken();
             for (String name = json.nextName(); name != null; name = json.nextName()) {
@@ -51,7 +51,7 @@ final class ArgumentRecord {
     }
 
     /** Returns each value as it was written, by a path that starts with the name of its parameter. */
-    static Map<String, String> flatten(String text, List<String> parameters) {
+    public static Map<String, String> flatten(String text, List<String> parameters) {
         Map<String, String> values = new LinkedHashMap<>();
         try (JsonParser json = JSON.createParser(text)) {
             JsonToken token = json.nextToken();

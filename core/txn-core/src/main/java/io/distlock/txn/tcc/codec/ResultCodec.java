@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import io.distlock.txn.BranchId;
 import java.util.Collections;
@@ -6,25 +6,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Records the result of a try for its cancel, as a trailing field of the recorded arguments. Thread-safe. */
-final class ResultCodec {
+public final class ResultCodec {
 
     private static final String FIELD = "result";
 
     private final ArgumentCodec codec;
 
     /** @param codec for one value of the result's type */
-    ResultCodec(ArgumentCodec codec) {
+    public ResultCodec(ArgumentCodec codec) {
         this.codec = codec;
     }
 
     /** Returns the recorded arguments with the result, or throws {@link IllegalArgumentException} if it cannot be recorded. */
-    String addTo(String arguments, @Nullable Object result) {
+    public String addTo(String arguments, @Nullable Object result) {
         return result == null
                 ? arguments
                 : ArgumentRecord.extend(arguments, FIELD, codec.encode(Collections.singletonList(result)));
     }
 
-    Optional<Object> readFrom(BranchId branch, String arguments) {
+    public Optional<Object> readFrom(BranchId branch, String arguments) {
         return ArgumentRecord.field(arguments, FIELD)
                 .map(text -> codec.decodeFor(branch, text).get(0));
     }

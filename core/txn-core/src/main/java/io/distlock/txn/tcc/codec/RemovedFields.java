@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Printable;
@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Reports the argument values of one participant that do not reach confirm and cancel. Thread-safe. */
-final class ArgumentWarnings {
+public final class ArgumentWarnings {
 
     /** Paths contain map keys and list positions, so their number is not bounded by the classes. */
     private static final int REPORTED_MAX = 100;
@@ -20,7 +20,7 @@ final class ArgumentWarnings {
     private final Consumer<String> log;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    ArgumentWarnings(String participant, boolean strict, Consumer<String> log) {
+    public ArgumentWarnings(String participant, boolean strict, Consumer<String> log) {
         this.participant = participant;
         this.strict = strict;
         this.log = log;

@@ -1,4 +1,4 @@
-package io.distlock.txn.tcc;
+package io.distlock.txn.tcc.codec;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Printable;
@@ -32,7 +32,7 @@ import tools.jackson.databind.type.TypeFactory;
  * method and never in the data: names of classes in it are refused or ignored, whatever the annotations of a type ask for. Where the
  * signature leaves the class open, a trailing field holds {@link TypeHints}; earlier versions stop reading before it. Thread-safe.
  */
-final class ArgumentCodec {
+public final class ArgumentCodec {
 
     private static final Logger log = LoggerFactory.getLogger(ArgumentCodec.class);
 
@@ -59,19 +59,19 @@ final class ArgumentCodec {
     private final int lengthMax;
     private final ArgumentWarnings warnings;
 
-    ArgumentCodec(String participant, List<JavaType> types, int lengthMax, ArgumentWarnings warnings) {
+    public ArgumentCodec(String participant, List<JavaType> types, int lengthMax, ArgumentWarnings warnings) {
         this.warnings = warnings;
         this.participant = participant;
         this.types = List.copyOf(types);
         this.lengthMax = lengthMax;
     }
 
-    static TypeFactory types() {
+    public static TypeFactory types() {
         return JSON.getTypeFactory();
     }
 
     /** Why values of the type cannot be made from JSON; null if nothing speaks against it, which is no promise. */
-    static @Nullable String objectionTo(JavaType type) {
+    public static @Nullable String objectionTo(JavaType type) {
         if (type.getRawClass() == Object.class) {
             return "Object does not identify the class that confirm and cancel will need";
         }
@@ -102,7 +102,7 @@ final class ArgumentCodec {
      *
      * @throws IllegalArgumentException if it cannot be made or read, is too long, or differs in strict mode
      */
-    String encode(List<? extends @Nullable Object> arguments) {
+    public String encode(List<? extends @Nullable Object> arguments) {
         String text = writeWithinLimit(arguments);
         List<@Nullable Object> read;
         try {
@@ -133,7 +133,7 @@ final class ArgumentCodec {
     }
 
     /** As {@link #decode(String)}, and warns of recorded fields that the classes no longer have. */
-    List<@Nullable Object> decodeFor(BranchId branch, String text) {
+    public List<@Nullable Object> decodeFor(BranchId branch, String text) {
         List<@Nullable Object> arguments = decode(text);
         try {
             String rewritten = write(arguments);

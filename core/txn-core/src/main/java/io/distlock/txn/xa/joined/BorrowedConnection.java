@@ -1,4 +1,4 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,9 @@
-package io.distlock.txn.xa;
+package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.Invocations;
+import io.distlock.txn.xa.ConnectionLockWait;
 import io.distlock.jdbc.SqlFailure;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -198,7 +202,7 @@ final class JoinedHandle implements InvocationHandler {
     private Object createStatement(Connection proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         work.context().beforeStatement();
-        SqlEffect effect = JoinedStatement.effectOf(method, arguments);
+        SqlEffect effect = SqlEffect.ofCreation(method, arguments);
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
         BorrowedConnection target = isPrepared ? begin(effect) : configure(current());
@@ -244,7 +248,7 @@ final class JoinedHandle implements InvocationHandler {
         }
         JoinedBranch branch = work.branchOf(pool).orElse(null);
         if (branch == null) {
-            BorrowedConnection connection = hasOwnTransaction ? pool.borrow() : own();
+            BorrowedConnection connection = hasOwnTransaction ? BorrowedConnection.of(pool.getConnection()) : own();
             own = hasOwnTransaction ? own : null;
             branch = work.begin(pool, connection, autoCommit ? null : isolation);
         }
@@ -276,7 +280,7 @@ final class JoinedHandle implements InvocationHandler {
 
     private BorrowedConnection own() throws SQLException {
         if (own == null) {
-            own = pool.borrow();
+            own = BorrowedConnection.of(pool.getConnection());
         }
         return own;
     }
