@@ -287,12 +287,12 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             }
         }
         String known = location;
-        return known != null ? known : DatabaseLocation.digest("unidentified " + name);
+        return known != null ? known : DatabaseInstanceId.digest("unidentified " + name);
     }
 
     private void locate(XaSource.Session session) throws SQLException {
         if (session instanceof XaSource.JdbcSession jdbc) {
-            location = DatabaseLocation.of(jdbc.connection());
+            location = DatabaseInstanceId.of(jdbc.connection());
             locatedNanos = nanoTime.getAsLong();
         }
     }

@@ -66,10 +66,10 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
         if (dataSource.isEmpty()) {
             return bean;
         }
-        LocalTransactions.Kind kind = kindOf(name, dataSource.get());
+        LocalTransactionStack.Kind kind = kindOf(name, dataSource.get());
         PlatformTransactionManager observed = ManagerSubclass.copyOf(manager, name, kind);
         managers.add(observed);
-        if (kind == LocalTransactions.Kind.JOINED) {
+        if (kind == LocalTransactionStack.Kind.JOINED) {
             joining.add(observed);
         }
         return observed;
@@ -80,13 +80,13 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
         return joining;
     }
 
-    private LocalTransactions.Kind kindOf(String name, DataSource dataSource) {
+    private LocalTransactionStack.Kind kindOf(String name, DataSource dataSource) {
         if (excluded.contains(name)) {
-            return LocalTransactions.Kind.INDEPENDENT;
+            return LocalTransactionStack.Kind.INDEPENDENT;
         }
         return Objects.requireNonNull(beans).getBean(JoinedDataSources.class).isExempt(dataSource)
-                ? LocalTransactions.Kind.EXEMPT
-                : LocalTransactions.Kind.JOINED;
+                ? LocalTransactionStack.Kind.EXEMPT
+                : LocalTransactionStack.Kind.JOINED;
     }
 
     /** Takes the open local transactions off this thread until the scope is closed. Leaves its synchronizations as they are. */

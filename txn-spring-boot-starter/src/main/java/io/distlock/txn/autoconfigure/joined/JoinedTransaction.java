@@ -50,7 +50,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     private final Setup setup;
     private final JoinedWork work;
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
-    private final LocalTransactions locals;
+    private final LocalTransactionStack locals;
     private final Map<JoinedPool, JoinedDatabase> used = new HashMap<>();
     private final List<Runnable> permits = new ArrayList<>();
     private final Scope enclosing;
@@ -64,7 +64,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         this.transaction = thread.transaction();
         this.setup = setup;
         this.work = new JoinedWork(transaction, this);
-        this.locals = new LocalTransactions(transaction, work, callbacks, setup, this::acceptsWork);
+        this.locals = new LocalTransactionStack(transaction, work, callbacks, setup, this::acceptsWork);
         setup.lockWait().of(transaction.id()).ifPresent(work.lockWaits()::limitAcrossServices);
         this.enclosing = suspendsLocal ? setup.managers().suspendLocalTransactions() : NOTHING;
         bind();
@@ -80,7 +80,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         return work;
     }
 
-    LocalTransactions locals() {
+    LocalTransactionStack locals() {
         return locals;
     }
 

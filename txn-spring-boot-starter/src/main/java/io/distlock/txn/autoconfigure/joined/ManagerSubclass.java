@@ -41,9 +41,9 @@ final class ManagerSubclass implements MethodInterceptor {
     private static final CallbackFilter FILTER = method -> isObserved(method) ? 1 : 0;
 
     private final String name;
-    private final LocalTransactions.Kind kind;
+    private final LocalTransactionStack.Kind kind;
 
-    private ManagerSubclass(String name, LocalTransactions.Kind kind) {
+    private ManagerSubclass(String name, LocalTransactionStack.Kind kind) {
         this.name = name;
         this.kind = kind;
     }
@@ -58,7 +58,7 @@ final class ManagerSubclass implements MethodInterceptor {
 
     /** @param kind that of its transactions, unless their propagation or an enclosing one makes them independent */
     static PlatformTransactionManager copyOf(
-            AbstractPlatformTransactionManager manager, String name, LocalTransactions.Kind kind) {
+            AbstractPlatformTransactionManager manager, String name, LocalTransactionStack.Kind kind) {
         Object copy = new SpringObjenesis().newInstance(subclassOf(manager.getClass(), name));
         ReflectionUtils.doWithFields(
                 manager.getClass(),
@@ -78,7 +78,7 @@ final class ManagerSubclass implements MethodInterceptor {
         if (transaction == null) {
             return proxy.invokeSuper(manager, arguments);
         }
-        LocalTransactions locals = transaction.locals();
+        LocalTransactionStack locals = transaction.locals();
         switch (method.getName()) {
             case "doGetTransaction" -> locals.beforeLookup();
             case "doBegin" -> {

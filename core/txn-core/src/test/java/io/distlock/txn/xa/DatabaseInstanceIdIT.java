@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("database")
-class DatabaseLocationIT {
+class DatabaseInstanceIdIT {
 
     @Test
     void servicesInDifferentSchemasShareNoDatabase() throws SQLException {
         try (DatabaseServer server = DatabaseServer.start();
                 Connection order = server.dataSource().getConnection();
                 Connection stock = server.dataSource().getConnection()) {
-            assertThat(DatabaseLocation.of(stock)).isEqualTo(DatabaseLocation.of(order));
+            assertThat(DatabaseInstanceId.of(stock)).isEqualTo(DatabaseInstanceId.of(order));
 
             stock.setAutoCommit(false); // a pooler keeps the schema only within a transaction
             if (DatabaseServer.isPostgres()) {
@@ -25,7 +25,7 @@ class DatabaseLocationIT {
                 stock.setCatalog("information_schema");
             }
 
-            assertThat(DatabaseLocation.of(stock)).isNotEqualTo(DatabaseLocation.of(order));
+            assertThat(DatabaseInstanceId.of(stock)).isNotEqualTo(DatabaseInstanceId.of(order));
         }
     }
 }

@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
  * databases of the same name on different servers, and it may change with a restart. A PostgreSQL schema counts as a database, because
  * services often have one each. Stateless.
  */
-final class DatabaseLocation {
+final class DatabaseInstanceId {
 
-    private static final Logger log = LoggerFactory.getLogger(DatabaseLocation.class);
+    private static final Logger log = LoggerFactory.getLogger(DatabaseInstanceId.class);
 
-    private DatabaseLocation() {}
+    private DatabaseInstanceId() {}
 
     /** Returns a digest, which reveals no address to other services. */
     static String of(Connection connection) throws SQLException {

@@ -31,7 +31,7 @@ import org.springframework.util.ClassUtils;
  * Tracks the transactions that the application's own managers run inside one distributed transaction. A joined one commits into the branch
  * of its database, and its after-callbacks wait for the outcome. Confined to the thread of the distributed transaction.
  */
-final class LocalTransactions {
+final class LocalTransactionStack {
 
     enum Kind {
         /** A {@code @DistributedTransaction} method. */
@@ -63,7 +63,7 @@ final class LocalTransactions {
 
     private static final boolean HAS_JPA = Stream.of(
                     "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
-            .allMatch(type -> ClassUtils.isPresent(type, LocalTransactions.class.getClassLoader()));
+            .allMatch(type -> ClassUtils.isPresent(type, LocalTransactionStack.class.getClassLoader()));
 
     private final Transaction transaction;
     private final JoinedWork work;
@@ -82,7 +82,7 @@ final class LocalTransactions {
     /** Spring's name for each {@code @DistributedTransaction} method. A manager that is not observed replaces it with its own. */
     private final Set<@Nullable String> distributedNames = new HashSet<>();
 
-    LocalTransactions(
+    LocalTransactionStack(
             Transaction transaction,
             JoinedWork work,
             DeferredCallbacks callbacks,
