@@ -1,6 +1,5 @@
 package io.distlock.spring;
 
-import org.springframework.core.NativeDetector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +18,7 @@ import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
+import org.springframework.core.NativeDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -87,7 +87,8 @@ public final class LibraryInternals {
     public void require(String feature) {
         if (!missing.isEmpty()) {
             throw new ConfigurationException(
-                    "%s cannot work with this version of %s, which lacks %s".formatted(feature, library, missing), remedy());
+                    "%s cannot work with this version of %s, which lacks %s".formatted(feature, library, missing),
+                    remedy());
         }
     }
 
@@ -105,7 +106,8 @@ public final class LibraryInternals {
     }
 
     private String remedy() {
-        return "Upgrade distlock, or use the version of %s that a supported Spring Boot release manages.".formatted(library);
+        return "Upgrade distlock, or use the version of %s that a supported Spring Boot release manages."
+                .formatted(library);
     }
 
     private static boolean exists(String owner, String name, String descriptor) {
@@ -136,7 +138,11 @@ public final class LibraryInternals {
 
         @Override
         public MethodVisitor visitMethod(
-                int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
+                int access,
+                String name,
+                String descriptor,
+                @Nullable String signature,
+                String @Nullable [] exceptions) {
             return new Calls();
         }
     }

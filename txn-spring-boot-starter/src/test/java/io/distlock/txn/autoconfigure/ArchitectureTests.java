@@ -35,7 +35,10 @@ class ArchitectureTests {
             slices().matching("io.distlock.txn.autoconfigure.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule connectionModesDoNotKnowEachOther = slices().matching("io.distlock.txn.autoconfigure.(joined|local|xa)").should().notDependOnEachOther();
+    static final ArchRule connectionModesDoNotKnowEachOther = slices().matching(
+                    "io.distlock.txn.autoconfigure.(joined|local|xa)")
+            .should()
+            .notDependOnEachOther();
 
     @ArchTest
     static final ArchRule onePackageRemovesSynchronizations = noClasses()
@@ -58,7 +61,14 @@ class ArchitectureTests {
     static final ArchRule onlyTheirOwnPackagesKnowTheBackEnds = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "..zookeeper..", "..jdbc..", "..tcc..", "..xa..", "..local..", "..joined..", "..database..", "..messaging..")
+                    "..zookeeper..",
+                    "..jdbc..",
+                    "..tcc..",
+                    "..xa..",
+                    "..local..",
+                    "..joined..",
+                    "..database..",
+                    "..messaging..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
@@ -10,6 +9,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;

@@ -1,7 +1,7 @@
 package io.distlock.txn.tcc;
 
-import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.tcc.codec.ArgumentCodec;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

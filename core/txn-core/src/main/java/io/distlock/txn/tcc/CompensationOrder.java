@@ -1,7 +1,7 @@
 package io.distlock.txn.tcc;
 
-import io.distlock.txn.tcc.codec.ArgumentRecord;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.tcc.codec.ArgumentRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

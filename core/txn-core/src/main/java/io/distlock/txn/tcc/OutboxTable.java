@@ -1,8 +1,8 @@
 package io.distlock.txn.tcc;
 
-import io.distlock.txn.tcc.codec.ArgumentRecord;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.tcc.codec.ArgumentRecord;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

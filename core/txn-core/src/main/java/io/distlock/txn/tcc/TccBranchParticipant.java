@@ -1,9 +1,5 @@
 package io.distlock.txn.tcc;
 
-import io.distlock.txn.tcc.codec.ResultCodec;
-import io.distlock.txn.tcc.codec.ArgumentWarnings;
-import io.distlock.txn.tcc.codec.ArgumentRecord;
-import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
@@ -14,6 +10,10 @@ import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.ManualSettlement;
 import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
+import io.distlock.txn.tcc.codec.ArgumentCodec;
+import io.distlock.txn.tcc.codec.ArgumentRecord;
+import io.distlock.txn.tcc.codec.ArgumentWarnings;
+import io.distlock.txn.tcc.codec.ResultCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package io.distlock.txn.xa;
 
-import io.distlock.txn.engine.DatabaseWrites;
-import javax.transaction.xa.XAException;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.DatabaseWrites;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -10,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
@@ -63,7 +63,8 @@ public final class JoinedPool {
     }
 
     /** Opens a branch on a borrowed connection. */
-    public XaBranch open(Transaction transaction, XAResource resource, BranchConnection connection, boolean detaches) throws XAException {
+    public XaBranch open(Transaction transaction, XAResource resource, BranchConnection connection, boolean detaches)
+            throws XAException {
         return participant.open(transaction, resource, connection, detaches);
     }
 

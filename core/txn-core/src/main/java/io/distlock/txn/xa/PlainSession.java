@@ -16,7 +16,8 @@ import javax.transaction.xa.XAResource;
  *
  * @param detaches whether the connection is free once its branch is prepared
  */
-public record PlainSession(Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
+public record PlainSession(
+        Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
         implements UnpooledXaDataSource.XaLink {
 
     private static final List<Class<?>> DRIVERS = Stream.of(

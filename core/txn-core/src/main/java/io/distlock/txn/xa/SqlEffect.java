@@ -1,11 +1,11 @@
 package io.distlock.txn.xa;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.sql.ResultSet;
 import java.lang.reflect.Method;
+import java.sql.ResultSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What a statement can do, as far as its text proves. A statement that is not certain to be a plain read counts as work. */
 public enum SqlEffect {
@@ -42,7 +42,8 @@ public enum SqlEffect {
             return READ;
         }
         int concurrency = creator.getName().equals("createStatement") ? 1 : 2;
-        boolean isUpdatable = arguments.length > concurrency && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
+        boolean isUpdatable =
+                arguments.length > concurrency && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
         return ofArguments(arguments).and(isUpdatable ? UNKNOWN : READ);
     }
 

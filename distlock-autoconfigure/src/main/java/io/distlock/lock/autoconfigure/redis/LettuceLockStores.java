@@ -1,7 +1,5 @@
 package io.distlock.lock.autoconfigure.redis;
 
-import org.apache.commons.logging.LogFactory;
-import io.distlock.spring.LibraryInternals;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockStoreFactory.Created;
 import io.distlock.lock.redis.LockClients;
@@ -9,6 +7,7 @@ import io.distlock.lock.redis.RedisLockStore;
 import io.distlock.lock.redis.RedisLockStoreOptions;
 import io.distlock.lock.redis.ReplicaPolicy;
 import io.distlock.lock.spi.LockStore;
+import io.distlock.spring.LibraryInternals;
 import io.distlock.spring.ReloadingSslBundle;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
@@ -25,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 
 /**

@@ -1,8 +1,8 @@
 package io.distlock.lock.autoconfigure.redis;
 
-import java.util.Objects;
 import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
+import java.util.Objects;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ReflectionUtils;
@@ -23,7 +23,8 @@ final class LettuceServers {
         LibraryInternals.of("Spring Data Redis")
                 .field(LettuceConnectionFactory.class, CONFIGURATION_FIELD)
                 .require("Locks on Redis");
-        Field field = Objects.requireNonNull(ReflectionUtils.findField(LettuceConnectionFactory.class, CONFIGURATION_FIELD));
+        Field field =
+                Objects.requireNonNull(ReflectionUtils.findField(LettuceConnectionFactory.class, CONFIGURATION_FIELD));
         ReflectionUtils.makeAccessible(field);
         return ReflectionUtils.getField(field, factory) instanceof RedisConfiguration configuration
                 ? configuration

@@ -1,8 +1,8 @@
 package io.distlock.lock.interceptor.optimistic;
 
-import io.distlock.spring.IsolationGuard;
 import io.distlock.lock.interceptor.call.SpringAfterTransaction;
 import io.distlock.spring.DeferredCommit;
+import io.distlock.spring.IsolationGuard;
 import java.lang.reflect.Method;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.transaction.TransactionDefinition;
@@ -39,7 +39,8 @@ final class SpringOptimisticTransactions implements OptimisticTransactions {
         DeferredCommit.register(new Attempt(call));
     }
 
-    private record Attempt(OptimisticCallInTransaction call) implements TransactionSynchronization, IsolationGuard, AutoCloseable {
+    private record Attempt(OptimisticCallInTransaction call)
+            implements TransactionSynchronization, IsolationGuard, AutoCloseable {
 
         @Override
         public boolean needsOutcome() {

@@ -1,7 +1,5 @@
 package io.distlock.lock.interceptor.session;
 
-import org.apache.ibatis.session.defaults.DefaultSqlSession;
-import org.apache.ibatis.plugin.Plugin;
 import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Proxy;
 import java.util.HashSet;
@@ -13,6 +11,8 @@ import org.apache.ibatis.cache.impl.PerpetualCache;
 import org.apache.ibatis.executor.BaseExecutor;
 import org.apache.ibatis.executor.CachingExecutor;
 import org.apache.ibatis.executor.ErrorContext;
+import org.apache.ibatis.plugin.Plugin;
+import org.apache.ibatis.session.defaults.DefaultSqlSession;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.beans.DirectFieldAccessor;

@@ -1,10 +1,10 @@
 package io.distlock.lock.interceptor.session;
 
-import io.distlock.spring.LibraryInternals;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.call.LockedCall;
 import io.distlock.lock.interceptor.call.WorkObserver;
+import io.distlock.spring.LibraryInternals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,10 +43,16 @@ public final class SessionCacheCheck implements WorkObserver {
             return next;
         }
         List<SessionCache> caches = new ArrayList<>();
-        if (isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder") && LibraryInternals.of("Hibernate").calledBy(PACKAGE + ".HibernateSessionCache").checkOrWarn(logger, UNCHECKED)) {
+        if (isPresent("org.hibernate.Session")
+                && isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+                && LibraryInternals.of("Hibernate")
+                        .calledBy(PACKAGE + ".HibernateSessionCache")
+                        .checkOrWarn(logger, UNCHECKED)) {
             caches.add(new HibernateSessionCache());
         }
-        if (isPresent("org.apache.ibatis.session.SqlSession") && isPresent("org.mybatis.spring.SqlSessionHolder") && MyBatisSessionCache.internals().checkOrWarn(logger, UNCHECKED)) {
+        if (isPresent("org.apache.ibatis.session.SqlSession")
+                && isPresent("org.mybatis.spring.SqlSessionHolder")
+                && MyBatisSessionCache.internals().checkOrWarn(logger, UNCHECKED)) {
             caches.add(new MyBatisSessionCache());
         }
         return caches.isEmpty() ? next : new SessionCacheCheck(next, caches);

@@ -1,8 +1,7 @@
 package io.distlock.boot3.http;
 
-import io.distlock.txn.autoconfigure.http.tomcat.OnCommandEndpointCondition;
-import org.springframework.context.annotation.Conditional;
 import io.distlock.txn.autoconfigure.http.tomcat.CommandProtocol;
+import io.distlock.txn.autoconfigure.http.tomcat.OnCommandEndpointCondition;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.springframework.beans.DirectFieldAccessor;
@@ -14,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.web.util.UriUtils;
 
 /** Auto-configuration that lets phase-two commands and log queries bypass the request queue of an embedded Tomcat. */

@@ -1,7 +1,6 @@
 package io.distlock.txn.test;
 
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
-import io.distlock.txn.autoconfigure.database.PoolLimits;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -29,8 +28,7 @@ final class TestTransactionManager implements PlatformTransactionManager {
         TransactionStatus status = distributed.getTransaction(definition);
         try {
             managers.stream()
-                    .filter(manager ->
-                            ManagerDataSource.of(manager).isPresent())
+                    .filter(manager -> ManagerDataSource.of(manager).isPresent())
                     .forEach(TestTransactionManager::join);
         } catch (RuntimeException e) {
             distributed.rollback(status);

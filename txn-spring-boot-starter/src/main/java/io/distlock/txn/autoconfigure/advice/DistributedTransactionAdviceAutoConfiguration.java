@@ -1,22 +1,22 @@
 package io.distlock.txn.autoconfigure.advice;
 
-import io.distlock.txn.autoconfigure.local.LocalMode;
-import io.distlock.txn.autoconfigure.database.PoolLimits;
-import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionAdvisor;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionValidator;
 import io.distlock.txn.autoconfigure.interceptor.EarlyTransactionBeanCheck;
 import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
+import io.distlock.txn.autoconfigure.local.LocalMode;
 import io.distlock.txn.autoconfigure.local.LocalTransactionProxies;
-import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ConnectionMode;
+import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.Set;
@@ -120,7 +120,8 @@ public final class DistributedTransactionAdviceAutoConfiguration {
                 name -> enabled && !excluded.contains(name),
                 SingletonSupplier.of(() -> carriers.orderedStream().toList()),
                 SingletonSupplier.of(
-                        () -> new LockWaitLimit(properties.getObject().lockWait())), limits);
+                        () -> new LockWaitLimit(properties.getObject().lockWait())),
+                limits);
     }
 
     @Bean

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.database;
 
-import org.apache.commons.logging.LogFactory;
 import io.distlock.spring.LibraryInternals;
 import jakarta.persistence.PersistenceException;
 import java.util.List;
+import org.apache.commons.logging.LogFactory;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.springframework.orm.jpa.EntityManagerHolder;

@@ -16,14 +16,18 @@ public final class ManagerDataSource {
 
     /** Returns the data source of a manager, or of the manager behind a proxy. */
     public static Optional<DataSource> of(PlatformTransactionManager manager) {
-        return exposedBy(AopProxyUtils.getSingletonTarget(manager) instanceof PlatformTransactionManager target ? target : manager);
+        return exposedBy(
+                AopProxyUtils.getSingletonTarget(manager) instanceof PlatformTransactionManager target
+                        ? target
+                        : manager);
     }
 
     /** Returns the data source that this very object exposes. */
     public static Optional<DataSource> exposedBy(PlatformTransactionManager manager) {
         BeanWrapperImpl properties = new BeanWrapperImpl(manager);
         try {
-            return properties.isReadableProperty(PROPERTY) && properties.getPropertyValue(PROPERTY) instanceof DataSource found
+            return properties.isReadableProperty(PROPERTY)
+                            && properties.getPropertyValue(PROPERTY) instanceof DataSource found
                     ? Optional.of(found)
                     : Optional.empty();
         } catch (BeansException notSet) {

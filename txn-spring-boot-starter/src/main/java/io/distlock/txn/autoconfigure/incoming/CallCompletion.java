@@ -4,14 +4,14 @@ import static org.springframework.transaction.support.TransactionSynchronization
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_ROLLED_BACK;
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
 
-import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
-import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.concurrent.Waits;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.BranchStatus;
@@ -76,7 +76,8 @@ final class CallCompletion implements EarlierCalls {
     /** Ensures that the outcome can be determined later, if a callback needs it. A failure makes the call vote no. */
     void beforeVote() {
         Optional<TransactionSynchronization> callback = TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(synchronization -> !onlyGuards(synchronization) && Synchronizations.followsOutcome(synchronization))
+                .filter(synchronization ->
+                        !onlyGuards(synchronization) && Synchronizations.followsOutcome(synchronization))
                 .findFirst();
         needsOutcome = callback.isPresent();
         reliesOnBranches = !rememberingBranches().isEmpty();
@@ -138,7 +139,12 @@ final class CallCompletion implements EarlierCalls {
     }
 
     private void run(DetachedCallbacks detached, int status) {
-        detached.complete(status, failure -> logger.error("Branch %s has committed, but one of its after-commit callbacks failed".formatted(call.branch()), failure));
+        detached.complete(
+                status,
+                failure -> logger.error(
+                        "Branch %s has committed, but one of its after-commit callbacks failed"
+                                .formatted(call.branch()),
+                        failure));
     }
 
     private static boolean onlyGuards(TransactionSynchronization synchronization) {

@@ -12,10 +12,10 @@ import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
@@ -92,13 +92,13 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     /** Whether a failed call votes no. One that wrote nothing votes read-only, unless its status hides the failure. */
     static boolean failureDooms(RemoteBranch branch, int status) {
-        return status < REDIRECTION || ConnectionWork.current().mayHaveWritten(!branch.isUntouched(), status >= SERVER_ERROR);
+        return status < REDIRECTION
+                || ConnectionWork.current().mayHaveWritten(!branch.isUntouched(), status >= SERVER_ERROR);
     }
 
     private Optional<Throwable> handle(IncomingBranches.Work work) {
         Future<?> deadline = limit(remaining(), "The incoming call");
-        try (Scope alone =
-                ConnectionWork.current().enterHandler()) {
+        try (Scope alone = ConnectionWork.current().enterHandler()) {
             TransactionSynchronizationManager.bindResource(EarlierCalls.class, callbacks);
             support.watcher().requireCapacity();
             int status = work.run();

@@ -1,14 +1,11 @@
 package io.distlock.txn.autoconfigure.incoming;
 
-import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedResource;
-import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
@@ -16,7 +13,6 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * The method of an incoming call that would have begun a transaction if the call had carried none. Spring sees it as a mere participant, so
@@ -120,5 +116,4 @@ final class OutermostMethod implements CalledMethods {
     private boolean canCommit() {
         return call.rollbackCause().isEmpty();
     }
-
 }

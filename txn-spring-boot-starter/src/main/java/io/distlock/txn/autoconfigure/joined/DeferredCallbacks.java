@@ -2,13 +2,10 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.IsolationGuard;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
-import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -85,5 +82,4 @@ final class DeferredCallbacks {
     private Stream<TransactionSynchronization> locks() {
         return Stream.concat(added.stream(), deferred.stream()).filter(IsolationGuard.class::isInstance);
     }
-
 }

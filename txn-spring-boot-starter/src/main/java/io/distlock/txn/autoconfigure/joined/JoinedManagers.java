@@ -1,8 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.TransactionCoordinator.Scope;
-import io.distlock.txn.autoconfigure.database.PoolLimits;
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayDeque;

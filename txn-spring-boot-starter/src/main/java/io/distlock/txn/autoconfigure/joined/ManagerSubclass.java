@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import io.distlock.spring.LibraryInternals;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -18,6 +17,7 @@ import org.springframework.cglib.proxy.MethodInterceptor;
 import org.springframework.cglib.proxy.MethodProxy;
 import org.springframework.cglib.proxy.NoOp;
 import org.springframework.core.NativeDetector;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;

@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
-import io.distlock.txn.autoconfigure.manager.RunningStep;
-import io.distlock.txn.autoconfigure.manager.JoinedResource;
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;

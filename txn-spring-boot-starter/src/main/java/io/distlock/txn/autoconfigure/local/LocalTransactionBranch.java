@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.txn.autoconfigure.database.HibernateSessions;
-import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;

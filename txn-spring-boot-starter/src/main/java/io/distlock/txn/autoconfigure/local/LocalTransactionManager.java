@@ -1,14 +1,11 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
-import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.springframework.beans.BeanWrapperImpl;
-import org.springframework.beans.BeansException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;

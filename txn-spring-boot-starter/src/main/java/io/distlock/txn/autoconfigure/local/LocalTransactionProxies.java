@@ -1,21 +1,15 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
-import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.EnvironmentAware;
@@ -43,7 +37,10 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
      * @param lockWait likewise
      */
     public LocalTransactionProxies(
-            Predicate<String> included, Supplier<List<DecisionCarrier>> carriers, Supplier<LockWaitLimit> lockWait, PoolLimits limits) {
+            Predicate<String> included,
+            Supplier<List<DecisionCarrier>> carriers,
+            Supplier<LockWaitLimit> lockWait,
+            PoolLimits limits) {
         this.limits = limits;
         this.included = included;
         this.carriers = carriers;
@@ -74,5 +71,4 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                 })
                 .orElse(bean);
     }
-
 }

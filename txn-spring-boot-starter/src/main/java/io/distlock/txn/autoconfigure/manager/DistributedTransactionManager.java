@@ -46,7 +46,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     private final transient ConnectionMode mode;
 
     /** @param timeout of transactions that set none */
-    public DistributedTransactionManager(TransactionEngines engines, Duration timeout, StrictMode strict, ConnectionMode mode) {
+    public DistributedTransactionManager(
+            TransactionEngines engines, Duration timeout, StrictMode strict, ConnectionMode mode) {
         this.mode = mode;
         this.engines = engines;
         this.timeout = timeout;

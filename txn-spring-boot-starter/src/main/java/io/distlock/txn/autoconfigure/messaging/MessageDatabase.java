@@ -94,8 +94,7 @@ final class MessageDatabase implements AutoCloseable {
             MessageSchema.prepare(own(), stored.messages(), tables.initialization());
         }
         if (reserved.isEmpty()) {
-            beans.getBeanProvider(PoolLimits.class)
-                    .ifAvailable(limits -> limits.leaveRoomForParticipants(application));
+            beans.getBeanProvider(PoolLimits.class).ifAvailable(limits -> limits.leaveRoomForParticipants(application));
         }
     }
 

@@ -2,8 +2,8 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
@@ -67,7 +67,10 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             work.messageBranchOpened();
         }
         // Without local transactions, a synchronization would only make an incoming call wait for its outcome.
-        return add(distributed.get(), stored, !(distributed.get() instanceof IncomingCall) || work.runsLocalTransactions());
+        return add(
+                distributed.get(),
+                stored,
+                !(distributed.get() instanceof IncomingCall) || work.runsLocalTransactions());
     }
 
     private String add(Transaction transaction, Function<String, StoredMessage> stored, boolean canRollBackInPart) {

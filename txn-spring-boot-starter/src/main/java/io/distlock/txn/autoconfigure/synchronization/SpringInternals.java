@@ -1,16 +1,15 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
-import org.springframework.util.ClassUtils;
 import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.SpringVersion;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads the members of Spring's synchronizations that have no public accessor. */

@@ -49,7 +49,8 @@ public final class Synchronizations {
     /** Completes synchronizations that only unbind and close. The status COMMITTED keeps Spring from clearing an open-in-view session. */
     public static void release(List<TransactionSynchronization> synchronizations) {
         synchronizations.forEach(TransactionSynchronization::beforeCompletion);
-        synchronizations.forEach(synchronization -> synchronization.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
+        synchronizations.forEach(
+                synchronization -> synchronization.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
     }
 
     /** Lets a synchronization that completes on another thread release what it has on this one, if it is {@link AutoCloseable}. */

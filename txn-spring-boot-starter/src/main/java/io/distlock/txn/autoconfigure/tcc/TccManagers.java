@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.tcc.DatabaseRouting;
 import java.sql.Connection;
@@ -98,8 +98,7 @@ final class TccManagers {
                 name, manager, dataSource, routing() == null ? HomeDatabase.of(name, dataSource) : null);
         inEachDatabase(() -> BranchSchema.prepare(dataSource, initialization));
         warnOfSharedTables(dataSource);
-        beans.getBeanProvider(PoolLimits.class)
-                .ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource));
+        beans.getBeanProvider(PoolLimits.class).ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource));
         return made;
     }
 

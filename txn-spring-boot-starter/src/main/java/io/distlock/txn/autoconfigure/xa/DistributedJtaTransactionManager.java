@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;

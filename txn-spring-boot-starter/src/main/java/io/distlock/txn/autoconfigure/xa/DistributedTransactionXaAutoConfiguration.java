@@ -1,12 +1,5 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.manager.ConnectionMode;
-import io.distlock.txn.autoconfigure.database.ResourceBeans;
-import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
-import io.distlock.txn.autoconfigure.database.LocalXaBranches;
-import io.distlock.txn.autoconfigure.database.XaServerChecks;
-import io.distlock.txn.autoconfigure.database.XaProperties;
-import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.spring.settings.StrictMode;
@@ -16,6 +9,13 @@ import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
+import io.distlock.txn.autoconfigure.database.ResourceBeans;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
+import io.distlock.txn.autoconfigure.database.XaServerChecks;
+import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.EnlistingDataSource;
@@ -73,7 +73,8 @@ public final class DistributedTransactionXaAutoConfiguration {
                 new SpringTransactionContext(
                         engines,
                         new LockWaitLimit(properties.lockWait()),
-                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false)), ServiceList.atomicity(environment)),
+                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false)),
+                        ServiceList.atomicity(environment)),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 

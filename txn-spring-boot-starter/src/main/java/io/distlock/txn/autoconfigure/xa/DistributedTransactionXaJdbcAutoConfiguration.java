@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.database.XaProperties;
-import io.distlock.txn.autoconfigure.database.XaResources;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.spring.settings.ConditionalOnSwitch;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;

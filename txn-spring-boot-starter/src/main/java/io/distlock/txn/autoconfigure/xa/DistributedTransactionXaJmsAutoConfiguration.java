@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.txn.autoconfigure.database.XaProperties;
 import io.distlock.txn.autoconfigure.database.XaResources;
-import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.txn.xa.XaTransactionManager;
 import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
 import org.springframework.beans.factory.ObjectProvider;

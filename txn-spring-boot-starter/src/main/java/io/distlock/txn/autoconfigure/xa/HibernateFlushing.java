@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import org.apache.commons.logging.LogFactory;
 import io.distlock.spring.settings.StrictMode;
 import jakarta.persistence.EntityManager;
 import java.io.Serial;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.logging.LogFactory;
 import org.hibernate.FlushMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SessionImplementor;

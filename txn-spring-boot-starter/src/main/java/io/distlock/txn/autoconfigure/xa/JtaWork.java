@@ -78,34 +78,34 @@ final class JtaWork implements ConnectionWork {
         });
     }
 
-        /** A failed flush is thrown, so that Spring rolls back and passes it on. An incoming call only votes no. */
-        @Override
-        public void beforeCompletion() {
-            transaction.beforeCompletion(failure -> {
-                flushFailure = flushFailures.translate(failure).orElse(null);
-                return flushFailure == null ? failure : flushFailure;
-            });
-            if (flushFailure != null && !(transaction.transaction() instanceof IncomingCall)) {
-                throw flushFailure;
-            }
+    /** A failed flush is thrown, so that Spring rolls back and passes it on. An incoming call only votes no. */
+    @Override
+    public void beforeCompletion() {
+        transaction.beforeCompletion(failure -> {
+            flushFailure = flushFailures.translate(failure).orElse(null);
+            return flushFailure == null ? failure : flushFailure;
+        });
+        if (flushFailure != null && !(transaction.transaction() instanceof IncomingCall)) {
+            throw flushFailure;
         }
+    }
 
-        /** An incoming call learns its outcome later, through Spring's synchronizations. */
-        @Override
-        public void ending() {
-            if (transaction.transaction() instanceof IncomingCall call
-                    && call.rollbackCause().isEmpty()
-                    && TransactionSynchronizationManager.isSynchronizationActive()) {
-                transaction.takeSynchronizations().stream()
-                        .map(JtaCompletion::of)
-                        .forEach(TransactionSynchronizationManager::registerSynchronization);
-            }
+    /** An incoming call learns its outcome later, through Spring's synchronizations. */
+    @Override
+    public void ending() {
+        if (transaction.transaction() instanceof IncomingCall call
+                && call.rollbackCause().isEmpty()
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
+            transaction.takeSynchronizations().stream()
+                    .map(JtaCompletion::of)
+                    .forEach(TransactionSynchronizationManager::registerSynchronization);
         }
+    }
 
-        /** Until its synchronization completes, a Hibernate session that is open in view joins no other transaction and never flushes. */
-        @Override
-        public void ended() {
-            transaction.completeIfSettled(JtaCompletion::isOfResourceManager);
-            transaction.ended();
-        }
+    /** Until its synchronization completes, a Hibernate session that is open in view joins no other transaction and never flushes. */
+    @Override
+    public void ended() {
+        transaction.completeIfSettled(JtaCompletion::isOfResourceManager);
+        transaction.ended();
+    }
 }

@@ -1,8 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.spring.settings.StrictMode;
-import io.distlock.txn.autoconfigure.database.PoolLimits;
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.logging.Log;
@@ -53,8 +52,6 @@ final class OwnManagerCheck implements SmartInitializingSingleton {
 
     private static boolean isLocalOnXa(PlatformTransactionManager manager) {
         return !(manager instanceof JtaTransactionManager)
-                && ManagerDataSource.of(manager)
-                        .filter(XaStartupChecks::isXa)
-                        .isPresent();
+                && ManagerDataSource.of(manager).filter(XaStartupChecks::isXa).isPresent();
     }
 }

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.autoconfigure.database.XaProperties;
 import io.distlock.txn.autoconfigure.database.XaResources;
-import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.xa.XaTransactionManager;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

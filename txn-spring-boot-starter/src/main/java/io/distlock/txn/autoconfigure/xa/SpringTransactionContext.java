@@ -5,8 +5,6 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.spi.DecisionLog;
@@ -15,11 +13,6 @@ import io.distlock.txn.xa.TransactionContext;
 import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.dao.DataAccessException;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Transactions as Spring binds them to threads: those of {@code @DistributedTransaction} are those of JTA, and the other way round.
@@ -32,7 +25,8 @@ final class SpringTransactionContext implements TransactionContext {
     private final FlushFailures flushFailures;
     private final StrictMode strict;
 
-    SpringTransactionContext(TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures, StrictMode strict) {
+    SpringTransactionContext(
+            TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures, StrictMode strict) {
         this.strict = strict;
         this.flushFailures = flushFailures;
         this.engines = engines;
@@ -59,8 +53,7 @@ final class SpringTransactionContext implements TransactionContext {
     public void seen(XaTransaction transaction) {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
-                .ifPresent(
-                        managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, strict)));
+                .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, strict)));
     }
 
     @Override
@@ -129,5 +122,4 @@ final class SpringTransactionContext implements TransactionContext {
     private static Optional<ThreadTransaction> managed(Transaction transaction) {
         return ThreadTransaction.current().filter(managed -> managed.transaction() == transaction);
     }
-
 }

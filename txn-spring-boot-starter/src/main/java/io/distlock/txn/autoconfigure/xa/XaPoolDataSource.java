@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.database.SiblingGuard;
-import io.distlock.txn.autoconfigure.database.LocalXaBranches;
-import io.distlock.txn.autoconfigure.database.XaResources;
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
+import io.distlock.txn.autoconfigure.database.SiblingGuard;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaParticipant;

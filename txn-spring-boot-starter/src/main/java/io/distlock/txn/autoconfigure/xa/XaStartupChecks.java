@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.ResourceBeans;
 import io.distlock.txn.autoconfigure.database.XaProperties;
 import io.distlock.txn.autoconfigure.database.XaResources;
-import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.XaResources.XaResourceBean;
 import io.distlock.txn.xa.EnlistingDataSource;
 import java.util.ArrayList;

@@ -19,7 +19,8 @@ class JoinedInternalsTests {
         "org.springframework.jdbc.datasource.DataSourceTransactionManager, isEnforceReadOnly, Spring Framework",
         "org.postgresql.core.QueryExecutor, QUERY_SUPPRESS_BEGIN, the PostgreSQL driver"
     })
-    void startupFailsWithoutAMemberOnWhichAtomicityDepends(String owner, String member, String library) throws Exception {
+    void startupFailsWithoutAMemberOnWhichAtomicityDepends(String owner, String member, String library)
+            throws Exception {
         assertThat(ChangedLibrary.without(owner, member).run(Startup.class))
                 .startsWith("Joined connections cannot work with this version of " + library);
     }
@@ -31,7 +32,8 @@ class JoinedInternalsTests {
             AtomicReference<String> result = new AtomicReference<>("started");
             JoinedApplication.runner().run(context -> {
                 if (context.getStartupFailure() != null) {
-                    result.set(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()).getMessage());
+                    result.set(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure())
+                            .getMessage());
                 }
             });
             return result.get();

@@ -18,7 +18,8 @@ class LibraryInternalsTests {
 
     @Test
     void warningNamesAMethodThatANestedClassCalls() throws Exception {
-        ChangedLibrary hibernate = ChangedLibrary.without(LogicalConnectionImplementor.class.getName(), "manualDisconnect");
+        ChangedLibrary hibernate =
+                ChangedLibrary.without(LogicalConnectionImplementor.class.getName(), "manualDisconnect");
 
         assertThat(hibernate.run(Check.class))
                 .contains("This version of Hibernate lacks", ".manualDisconnect]. JPA fails. Upgrade distlock");
@@ -26,7 +27,8 @@ class LibraryInternalsTests {
 
     @Test
     void methodWithAFallbackMayBeMissing() throws Exception {
-        ChangedLibrary hibernate = ChangedLibrary.without("org.hibernate.engine.spi.ActionQueue", "hasAnyQueuedActions");
+        ChangedLibrary hibernate =
+                ChangedLibrary.without("org.hibernate.engine.spi.ActionQueue", "hasAnyQueuedActions");
 
         assertThat(hibernate.run(Check.class)).isEmpty();
     }

@@ -2,22 +2,18 @@ package io.distlock.txn.autoconfigure.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.txn.autoconfigure.database.XaProperties;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.mock.env.MockEnvironment;
-import org.springframework.boot.context.properties.bind.Binder;
-import io.distlock.txn.autoconfigure.database.XaResources;
-import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.database.LocalXaBranches;
+import io.distlock.txn.autoconfigure.database.XaProperties;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.TransactionContext;
 import io.distlock.txn.xa.XaParticipant;
 import io.distlock.txn.xa.XaSource;
 import io.distlock.txn.xa.XaTransactionManager;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -25,13 +21,19 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Outcome markers behind a routing DataSource. No transaction is active, so they commit at once. */
 class LocalXaBranchesTests {
 
-    private final XaResources resources = XaResources.of(Binder.get(new MockEnvironment()).bindOrCreate("distlock.txn.xa", XaProperties.class), new MockEnvironment(), new DefaultListableBeanFactory());
+    private final XaResources resources = XaResources.of(
+            Binder.get(new MockEnvironment()).bindOrCreate("distlock.txn.xa", XaProperties.class),
+            new MockEnvironment(),
+            new DefaultListableBeanFactory());
     private final DataSource north = database("north");
     private final DataSource south = database("south");
     private final LocalXaBranches branches = new LocalXaBranches(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.distlock.txn.autoconfigure.database.XaResources;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.jms.ConnectionFactory;
 import jakarta.persistence.EntityManager;

@@ -2,10 +2,10 @@ package io.distlock.txn.autoconfigure.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.WorkerProcess;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.engine.ProtocolProbe.Point;
 import io.distlock.txn.log.jdbc.DecisionLogSchema;
 import io.distlock.txn.log.jdbc.JdbcDecisionLogOptions;

@@ -1,16 +1,16 @@
 package io.distlock.txn.xa.joined;
 
-import io.distlock.txn.xa.JoinedPool;
-import io.distlock.txn.xa.XaBranch;
-import io.distlock.txn.xa.SqlEffect;
-import io.distlock.txn.xa.RidingBranch;
-import io.distlock.txn.xa.PlainSession;
-import io.distlock.txn.xa.Invocations;
-import io.distlock.txn.xa.DelegatingXaResource;
-import io.distlock.txn.xa.BranchConnection;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
+import io.distlock.txn.xa.BranchConnection;
+import io.distlock.txn.xa.DelegatingXaResource;
+import io.distlock.txn.xa.Invocations;
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.PlainSession;
+import io.distlock.txn.xa.RidingBranch;
+import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.XaBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

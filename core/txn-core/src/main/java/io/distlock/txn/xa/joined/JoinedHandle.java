@@ -1,10 +1,10 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.xa.ConnectionLockWait;
+import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.JoinedPool;
 import io.distlock.txn.xa.SqlEffect;
-import io.distlock.txn.xa.Invocations;
-import io.distlock.txn.xa.ConnectionLockWait;
-import io.distlock.jdbc.SqlFailure;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

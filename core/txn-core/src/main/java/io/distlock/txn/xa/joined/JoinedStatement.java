@@ -1,7 +1,7 @@
 package io.distlock.txn.xa.joined;
 
-import io.distlock.txn.xa.SqlEffect;
 import io.distlock.txn.xa.Invocations;
+import io.distlock.txn.xa.SqlEffect;
 import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.InvocationHandler;

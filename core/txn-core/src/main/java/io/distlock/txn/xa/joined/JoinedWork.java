@@ -1,11 +1,11 @@
 package io.distlock.txn.xa.joined;
 
-import io.distlock.txn.xa.JoinedPool;
-import io.distlock.txn.xa.LockWaits;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
+import io.distlock.txn.xa.JoinedPool;
+import io.distlock.txn.xa.LockWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
@@ -54,6 +54,10 @@ final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingl
 
     /** Such a client is immutable, so a copy can replace it. A mock or a decorator must keep its identity. */
     private static boolean isBuiltBySpring(RestClient client) {
-        return RestClient.builder().requestFactory(new SimpleClientHttpRequestFactory()).build().getClass() == client.getClass();
+        return RestClient.builder()
+                        .requestFactory(new SimpleClientHttpRequestFactory())
+                        .build()
+                        .getClass()
+                == client.getClass();
     }
 }

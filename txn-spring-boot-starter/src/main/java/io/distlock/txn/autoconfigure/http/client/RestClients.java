@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http.client;
 
-import org.apache.commons.logging.LogFactory;
 import io.distlock.spring.LibraryInternals;
 import java.lang.reflect.Field;
 import java.net.URI;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
@@ -35,7 +35,8 @@ public final class RestClients {
         LibraryInternals.of("Spring Framework")
                 .expect(FIELDS != null, "the fields of " + CLIENT)
                 .expect(RestTemplateGuard.canStream(), RestTemplateGuard.ACCESSOR + "." + StreamingRequestFactory.FIELD)
-                .checkOrWarn(LogFactory.getLog(RestClients.class), "RestClient and RestTemplate buffer all request bodies.");
+                .checkOrWarn(
+                        LogFactory.getLog(RestClients.class), "RestClient and RestTemplate buffer all request bodies.");
     }
 
     /** Puts the interceptor first in the chain, where the URI still has the service name, unless the chain has one like it. */

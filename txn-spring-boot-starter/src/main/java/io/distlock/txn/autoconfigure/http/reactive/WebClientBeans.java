@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import reactor.core.publisher.Mono;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
 
 /** Adds the {@link BranchExchangeFilter} to client beans that do not come from Spring Boot's builder, such as most load-balanced ones. */
 record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcessor {
@@ -30,6 +30,10 @@ record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcesso
 
     /** Such a client is immutable, so a copy can replace it. A mock or a decorator must keep its identity. */
     private static boolean isBuiltBySpring(WebClient client) {
-        return WebClient.builder().clientConnector((method, uri, request) -> Mono.empty()).build().getClass() == client.getClass();
+        return WebClient.builder()
+                        .clientConnector((method, uri, request) -> Mono.empty())
+                        .build()
+                        .getClass()
+                == client.getClass();
     }
 }

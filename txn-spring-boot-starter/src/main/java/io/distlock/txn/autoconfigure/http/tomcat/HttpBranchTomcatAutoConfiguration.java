@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
-import org.springframework.context.annotation.Conditional;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import org.apache.coyote.http11.Http11NioProtocol;
@@ -15,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.web.util.UriUtils;
 
 /** Auto-configuration that lets phase-two commands and log queries bypass the request queue of an embedded Tomcat. */

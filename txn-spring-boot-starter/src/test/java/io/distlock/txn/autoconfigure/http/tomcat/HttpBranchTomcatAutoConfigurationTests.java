@@ -32,7 +32,8 @@ class HttpBranchTomcatAutoConfigurationTests {
 
     @Test
     void tomcatWithoutAnInheritedMethodKeepsItsEndpoint() throws Exception {
-        ChangedLibrary tomcat = ChangedLibrary.without("org.apache.tomcat.util.net.AbstractEndpoint", "getMaxKeepAliveRequests");
+        ChangedLibrary tomcat =
+                ChangedLibrary.without("org.apache.tomcat.util.net.AbstractEndpoint", "getMaxKeepAliveRequests");
 
         assertThat(tomcat.run(Startup.class)).isEqualTo(Http11NioProtocol.class.getName());
     }
@@ -54,7 +55,8 @@ class HttpBranchTomcatAutoConfigurationTests {
                         "distlock.txn.log.type=memory",
                         "distlock.txn.log.memory.allowed=true")
                 .withPropertyValues(properties)
-                .run(context -> protocol.set(context.getBean(TomcatServletWebServerFactory.class).getProtocol()));
+                .run(context -> protocol.set(
+                        context.getBean(TomcatServletWebServerFactory.class).getProtocol()));
         return protocol.get();
     }
 
