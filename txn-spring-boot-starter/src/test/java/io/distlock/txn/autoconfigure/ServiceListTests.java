@@ -9,7 +9,6 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -65,7 +64,7 @@ class ServiceListTests {
             assertThat(properties.toString()).doesNotContain(SECRET);
             assertThat(context.getBean(BranchCaller.class).isTarget("stock")).isTrue();
             assertThat(context)
-                    .hasSingleBean(JoinedConnectionsAutoConfiguration.class)
+                    .hasBean("joinedConnections")
                     .hasSingleBean(HikariDataSource.class)
                     .hasSingleBean(JdbcTransactionManager.class);
         });
@@ -81,9 +80,7 @@ class ServiceListTests {
 
                     assertThat(properties.log().scope()).isEqualTo(LogScope.SHARED);
                     assertThat(properties.lockWait()).hasSeconds(1);
-                    assertThat(context)
-                            .doesNotHaveBean(BranchCaller.class)
-                            .hasSingleBean(JoinedConnectionsAutoConfiguration.class);
+                    assertThat(context).doesNotHaveBean(BranchCaller.class).hasBean("joinedConnections");
                 });
     }
 
@@ -93,7 +90,7 @@ class ServiceListTests {
                 .run(context -> assertThat(context)
                         .hasSingleBean(JtaTransactionManager.class)
                         .hasSingleBean(BranchCaller.class)
-                        .doesNotHaveBean(JoinedConnectionsAutoConfiguration.class));
+                        .doesNotHaveBean("joinedConnections"));
     }
 
     @ParameterizedTest
