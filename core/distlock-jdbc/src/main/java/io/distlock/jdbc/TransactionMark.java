@@ -1,7 +1,6 @@
 package io.distlock.jdbc;
 
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -10,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects on MySQL and MariaDB that the current transaction is no longer the one that was begun. A deadlock or a reconnect rolls a
  * transaction back even if the application ignores the error, and DDL commits it. The next statement then begins a new transaction, which
- * would commit without the earlier work. The mark is a savepoint, which ends with its transaction. It is set through the JDBC API because
- * Druid's wall filter rejects savepoint statements. Does nothing on other databases. Immutable.
+ * would commit without the earlier work. The mark is a savepoint, which ends with its transaction. It sends no SQL through the pool,
+ * because Druid's wall filter rejects savepoint statements. Does nothing on other databases. Immutable.
  */
 public final class TransactionMark {
 
@@ -40,14 +39,10 @@ public final class TransactionMark {
         if (savepoint == null) {
             return;
         }
-        try {
-            if (mayIgnoreRelease(connection.getMetaData())) {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute("RELEASE SAVEPOINT " + NAME);
-                }
-            } else {
-                connection.releaseSavepoint(savepoint);
-            }
+        // Connector/J before 8.4 ignores releaseSavepoint, and so does MariaDB's driver before 3.5.5 once the
+        // transaction has ended.
+        try (Statement statement = DriverConnection.of(connection).createStatement()) {
+            statement.execute("RELEASE SAVEPOINT " + NAME);
         } catch (SQLException e) {
             throw new SQLException(
                     "The database has ended the transaction while the work was running, after an ignored deadlock or a statement"
@@ -56,13 +51,6 @@ public final class TransactionMark {
                     "40000",
                     e);
         }
-    }
-
-    /** {@link Connection#releaseSavepoint} sends nothing in Connector/J 8.1, and works in 8.4. */
-    private static boolean mayIgnoreRelease(DatabaseMetaData driver) throws SQLException {
-        int major = driver.getDriverMajorVersion();
-        return driver.getDriverName().startsWith("MySQL Connector")
-                && (major < 8 || (major == 8 && driver.getDriverMinorVersion() < 4));
     }
 
     private static boolean isNeeded(Connection connection) throws SQLException {

@@ -14,9 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TransactionMarkTests {
 
     @ParameterizedTest
-    @CsvSource({"8, 0, execute", "8, 1, execute", "8, 4, releaseSavepoint", "9, 0, releaseSavepoint"})
-    void lostTransactionIsDetectedWithEachVersionOfConnectorJ(int major, int minor, String call) throws SQLException {
-        Connection connection = connectorJ(major, minor, call);
+    @CsvSource({"MySQL Connector/J, 8, 1", "MariaDB Connector/J, 3, 5"})
+    void lostTransactionIsDetectedIfTheDriverIgnoresTheRelease(String driver, int major, int minor)
+            throws SQLException {
+        Connection connection = connection(driver, major, minor);
         TransactionMark mark = TransactionMark.set(connection);
 
         assertThatExceptionOfType(SQLException.class)
@@ -24,18 +25,19 @@ class TransactionMarkTests {
                 .matches(SqlFailure::meansRollback);
     }
 
-    /** A connection on which only the given call reports the missing savepoint. */
-    private static Connection connectorJ(int major, int minor, String call) {
+    /** A connection on which only a statement reports the missing savepoint. */
+    private static Connection connection(String driver, int major, int minor) {
         Class<?>[] types = {Connection.class, DatabaseMetaData.class, Statement.class, Savepoint.class};
         return (Connection) Proxy.newProxyInstance(
                 TransactionMarkTests.class.getClassLoader(), types, (proxy, method, arguments) -> {
-                    if (method.getName().equals(call)) {
+                    if (method.getName().equals("execute")) {
                         throw new SQLException("SAVEPOINT does not exist", "42000", 1305);
                     }
                     return switch (method.getName()) {
                         case "getDatabaseProductName" -> "MySQL";
                         case "getDatabaseProductVersion" -> "8.4.2";
-                        case "getDriverName" -> "MySQL Connector/J";
+                        case "getDriverName" -> driver;
+                        case "isWrapperFor" -> false;
                         case "getDriverMajorVersion" -> major;
                         case "getDriverMinorVersion" -> minor;
                         default -> proxy;

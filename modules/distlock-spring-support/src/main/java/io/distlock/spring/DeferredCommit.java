@@ -37,6 +37,16 @@ public interface DeferredCommit {
         return bound().filter(commit -> commit.defers(transaction)).isPresent();
     }
 
+    /** The {@linkplain #snapshotIsolation isolation level} of the distributed transaction that this thread's work joins, or zero. */
+    static int joinedSnapshotIsolation() {
+        return joining().map(DeferredCommit::snapshotIsolation).orElse(0);
+    }
+
+    /** The highest JDBC isolation level among its branches whose snapshot a new local transaction would share, or zero. */
+    default int snapshotIsolation() {
+        return 0;
+    }
+
     /** Whether work that begins now belongs to the distributed transaction. */
     boolean isJoining();
 

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,7 @@ public final class BranchConnection implements XaBranch.Release {
     private final ReentrantLock end = new ReentrantLock();
 
     private volatile boolean isOverdue;
+    private volatile @Nullable ServerSessionId session;
 
     /** @param evict makes the pool drop a connection, before it is closed */
     public BranchConnection(
@@ -70,6 +72,24 @@ public final class BranchConnection implements XaBranch.Release {
                                     + " of its annotation, or distlock.txn.timeout")
                             .formatted(owner, transaction.options().timeout().toMillis()),
                     "08003");
+        }
+    }
+
+    /** Records the session in which the branch has just begun. */
+    public void begun() throws SQLException {
+        session = new ServerSessionId(connection);
+    }
+
+    /** Fails if the driver has reconnected since the branch began. The new session would commit each statement at once. */
+    public void requireSameSession(Object owner, Transaction transaction) throws SQLException {
+        ServerSessionId begun = session;
+        if (begun != null && begun.hasChanged()) {
+            SQLException lost = new SQLException(
+                    "%s has lost its database session, and its work there. Retry the whole transaction"
+                            .formatted(owner),
+                    "08003");
+            transaction.setRollbackOnly(lost);
+            throw lost;
         }
     }
 

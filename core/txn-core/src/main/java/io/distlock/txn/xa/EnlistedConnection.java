@@ -62,6 +62,9 @@ final class EnlistedConnection {
             throw new SQLException("This connection is closed", "08003");
         }
         branch.requireUsable(owner, owner.transaction());
+        if (Statement.class.isAssignableFrom(method.getReturnType())) {
+            branch.requireSameSession(owner, owner.transaction());
+        }
         switch (method.getName()) {
             case "commit" -> throw managed("commit");
             case "rollback" -> {

@@ -8,10 +8,13 @@ import java.lang.reflect.Proxy;
 import java.sql.Statement;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reports the statements of an {@link EnlistedConnection} to the {@link DatabaseWrites} of its transaction. Thread-safe. */
 final class EnlistedWrites {
 
+    private static final Logger log = LoggerFactory.getLogger(EnlistedWrites.class);
     private static final Set<String> CREATORS = Set.of("createStatement", "prepareStatement", "prepareCall");
 
     private final @Nullable DatabaseWrites writes;
@@ -34,12 +37,23 @@ final class EnlistedWrites {
         }
         writes.checkUse(database);
         if (!hasWritten && SqlEffect.ofCreation(method, arguments) != SqlEffect.READ) {
-            hasWritten = true;
+            written(arguments);
         }
         Object result = call.run();
         return !hasWritten && method.getName().equals("createStatement") && result instanceof Statement plain
                 ? watch(plain)
                 : result;
+    }
+
+    /** The state of the session reveals a later commit, but not one that the first statement contains. */
+    private void written(@Nullable Object @Nullable [] arguments) {
+        hasWritten = true;
+        if (arguments != null && arguments[0] instanceof String sql && SqlEffect.isCommittingScript(sql)) {
+            log.warn(
+                    "A transaction runs a script that contains COMMIT in '{}', so a rollback does not undo its changes. Remove BEGIN and"
+                            + " COMMIT from it, or run it with propagation NOT_SUPPORTED",
+                    database.name());
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
@@ -54,7 +68,7 @@ final class EnlistedWrites {
                             && arguments != null
                             && arguments[0] instanceof String sql
                             && SqlEffect.of(sql) != SqlEffect.READ) {
-                        hasWritten = true;
+                        written(arguments);
                     }
                     return Invocations.forward(statement, method, arguments);
                 });

@@ -98,6 +98,7 @@ public class EnlistingDataSource implements DataSource {
                 UnpooledXaDataSource.XaLink link = enlisted.connection().unwrap(UnpooledXaDataSource.XaLink.class);
                 transaction.enlist(new NamedXaResource(participant(), link.xaResource()), enlisted);
             }
+            enlisted.begun();
             done = true;
             return new EnlistedConnection(enlisted, transaction, participant());
         } catch (RollbackException e) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.DatabaseWrites;
 import java.sql.Connection;
@@ -25,6 +26,8 @@ public final class JoinedPool {
     private final DataSource pool;
     private final Map<Connection, PlainSession> sessions = Collections.synchronizedMap(new IdentityHashMap<>());
 
+    private volatile int defaultIsolation = Connection.TRANSACTION_NONE;
+
     public JoinedPool(XaParticipant participant, DataSource pool) {
         this.participant = participant;
         this.pool = pool;
@@ -39,7 +42,7 @@ public final class JoinedPool {
             Connection connection = connections.call();
             try {
                 connection.setAutoCommit(true);
-                Connection physical = PlainSession.physicalOf(connection);
+                Connection physical = DriverConnection.of(connection);
                 return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
             } catch (SQLException | RuntimeException e) {
                 connection.close();
@@ -68,9 +71,17 @@ public final class JoinedPool {
         return participant.open(transaction, resource, connection, detaches);
     }
 
+    /** The pool's isolation level, which is read only once, from a connection that still has it. */
+    public int defaultIsolation(Connection unchanged) throws SQLException {
+        if (defaultIsolation == Connection.TRANSACTION_NONE) {
+            defaultIsolation = unchanged.getTransactionIsolation();
+        }
+        return defaultIsolation;
+    }
+
     /** Cached, because identifying a MySQL session takes a query. */
     public PlainSession sessionOf(Connection pooled) throws SQLException {
-        Connection physical = PlainSession.physicalOf(pooled);
+        Connection physical = DriverConnection.of(pooled);
         PlainSession session = sessions.get(physical);
         if (session == null) {
             session = PlainSession.of(physical);

@@ -5,9 +5,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 
 /**
@@ -19,14 +17,6 @@ import javax.transaction.xa.XAResource;
 public record PlainSession(
         Connection physical, XAResource xaResource, SessionWork work, boolean canCutOff, boolean detaches)
         implements UnpooledXaDataSource.XaLink {
-
-    private static final List<Class<?>> DRIVERS = Stream.of(
-                    "org.postgresql.core.BaseConnection",
-                    "com.mysql.cj.jdbc.JdbcConnection",
-                    "org.mariadb.jdbc.Connection",
-                    "org.h2.jdbc.JdbcConnection")
-            .flatMap(PlainSession::load)
-            .toList();
 
     /** Throws {@link SQLFeatureNotSupportedException} if the database cannot prepare an ordinary connection. */
     public static PlainSession of(Connection physical) throws SQLException {
@@ -51,15 +41,6 @@ public record PlainSession(
         return new PlainSession(physical, resource, work, false, resource instanceof DetachingXaResource);
     }
 
-    public static Connection physicalOf(Connection pooled) throws SQLException {
-        for (Class<?> driver : DRIVERS) {
-            if (pooled.isWrapperFor(driver)) {
-                return (Connection) pooled.unwrap(driver);
-            }
-        }
-        return pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
-    }
-
     public boolean isPostgres() {
         return xaResource instanceof PostgresXaResource;
     }
@@ -78,14 +59,6 @@ public record PlainSession(
             statement.execute("SELECT 1");
         } catch (SQLException expected) {
             // The pool has seen it.
-        }
-    }
-
-    private static Stream<Class<?>> load(String name) {
-        try {
-            return Stream.of(Class.forName(name, false, PlainSession.class.getClassLoader()));
-        } catch (ClassNotFoundException absent) {
-            return Stream.empty();
         }
     }
 }

@@ -62,6 +62,14 @@ final class PostgresSession {
         }
     }
 
+    /** The server assigns an ID to a transaction with its first write or row lock. */
+    boolean hasTransactionId() throws SQLException {
+        try (Statement statement = driver.createStatement();
+                ResultSet row = statement.executeQuery("SELECT txid_current_if_assigned() IS NOT NULL")) {
+            return row.next() && row.getBoolean(1);
+        }
+    }
+
     /** Asks the server to end the statement that it executes, if any; connects for that. */
     void cancel() throws SQLException {
         driver.cancelQuery();

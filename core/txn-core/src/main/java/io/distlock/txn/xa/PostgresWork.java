@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,16 @@ final class PostgresWork implements SessionWork {
             // The rollback fails too, and reports it.
         }
         return endedByWork;
+    }
+
+    @Override
+    public boolean isAborted() {
+        return session.isFailed();
+    }
+
+    @Override
+    public Optional<Boolean> hasWritten() throws SQLException {
+        return session.isFailed() || session.isIdle() ? Optional.empty() : Optional.of(session.hasTransactionId());
     }
 
     @Override

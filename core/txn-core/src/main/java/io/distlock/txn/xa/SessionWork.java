@@ -37,6 +37,16 @@ public interface SessionWork {
         return false;
     }
 
+    /** Whether the server has aborted the transaction after an error, as far as the driver knows. */
+    default boolean isAborted() {
+        return false;
+    }
+
+    /** Asks the server whether the transaction has written or locked rows. Empty if it cannot tell cheaply. */
+    default Optional<Boolean> hasWritten() throws SQLException {
+        return Optional.empty();
+    }
+
     /** May be repeated. */
     public default void end() {}
 }

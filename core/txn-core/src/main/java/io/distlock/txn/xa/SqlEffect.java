@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What a statement can do, as far as its text proves. A statement that is not certain to be a plain read counts as work. */
@@ -18,8 +19,10 @@ public enum SqlEffect {
     private static final Set<String> WRITES =
             words("insert update delete merge replace truncate create alter drop copy load");
 
+    private static final Pattern COMMIT = Pattern.compile("(?:\\s|--[^\\n]*+)*+commit\\b", Pattern.CASE_INSENSITIVE);
+
     /** Words that make a query lock, write, or run further statements. */
-    private static final Set<String> NOT_IN_READS = words("insert update delete merge into share nextval");
+    private static final Set<String> NOT_IN_READS = words("insert update delete merge into nextval");
 
     /** Keywords, types and built-in functions without side effects, which a parenthesis may follow. */
     private static final Set<String> BEFORE_PARENTHESIS = words(
@@ -34,7 +37,17 @@ public enum SqlEffect {
             array_to_string bool_and bool_or ceiling character_length date_part from_unixtime hour json_agg json_arrayagg
             json_build_object json_contains json_object json_unquote jsonb_agg jsonb_build_object lpad ltrim md5 minute mod power
             rpad rtrim split_part sqrt str_to_date substring_index timestampadd timestampdiff to_date to_timestamp trunc
-            unix_timestamp unnest""");
+            unix_timestamp unnest
+            against age array_length bin_to_uuid cardinality convert_tz dayofweek field first_value found_rows gen_random_uuid
+            generate_series hex isnull json_array json_exists json_length json_query json_value jsonb_array_elements
+            jsonb_array_length jsonb_exists jsonb_extract_path_text jsonb_path_exists last_day last_value match ntile
+            phraseto_tsquery plainto_tsquery point quarter rand random regexp_like regexp_replace similarity st_asgeojson st_astext
+            st_contains st_distance st_distance_sphere st_dwithin st_geomfromtext st_intersects st_makepoint st_point st_setsrid
+            st_within st_x st_y string_to_array to_days to_json to_jsonb to_tsquery to_tsvector ts_headline ts_rank unaccent unhex
+            uuid uuid_to_bin websearch_to_tsquery week yearweek""");
+
+    /** Words that make {@code share} a lock mode and not a column. */
+    private static final Set<String> BEFORE_SHARE = words("for key in");
 
     /** The least effect of the statement that a method of {@link java.sql.Connection} creates. An updatable result set can write. */
     public static SqlEffect ofCreation(Method creator, @Nullable Object @Nullable [] arguments) {
@@ -57,6 +70,8 @@ public enum SqlEffect {
         boolean begun = false;
         boolean ended = false;
         boolean isQualified = false;
+        boolean expectsQueryName = false;
+        boolean namesQuery = false;
         int at = 0;
         while (at < sql.length()) {
             char c = sql.charAt(at);
@@ -77,17 +92,33 @@ public enum SqlEffect {
             }
             if (ended
                     || (word != null && NOT_IN_READS.contains(word))
+                    || ("share".equals(word) && previous != null && BEFORE_SHARE.contains(previous))
                     || ("next".equals(previous) && "value".equals(word))
-                    || (c == '(' && previous != null && !BEFORE_PARENTHESIS.contains(previous))) {
+                    || (c == '(' && previous != null && !namesQuery && !BEFORE_PARENTHESIS.contains(previous))) {
                 return UNKNOWN;
             }
             ended = c == ';';
+            // The name of a common table expression can have a list of columns.
+            namesQuery = expectsQueryName;
+            expectsQueryName = !isQualified && ("with".equals(word) || (namesQuery && "recursive".equals(word)));
             // A quoted or qualified name is not that of a built-in function.
             previous = c == '"' || c == '`' || (word != null && isQualified) ? "" : word;
             isQualified = c == '.';
             at = end;
         }
         return begun ? READ : UNKNOWN;
+    }
+
+    /** Whether it has several statements, and commits the earlier ones. False if its text cannot be split with certainty. */
+    public static boolean isCommittingScript(String sql) {
+        int last = sql.lastIndexOf(';');
+        for (int at = 0; at >= 0 && at <= last; at = endOfToken(sql, at)) {
+            if (sql.charAt(at) == ';'
+                    && COMMIT.matcher(sql).region(at + 1, sql.length()).lookingAt()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The greater of two effects. */
@@ -115,7 +146,9 @@ public enum SqlEffect {
             boolean endsEverywhere = !sql.startsWith("\r", end) || sql.startsWith("\r\n", end);
             return sql.startsWith("-- ", start) && endsEverywhere ? end : -1;
         }
-        if (c == '#' || c == '$') {
+        // PostgreSQL's JSON operator begins a comment in MySQL, which can hide a quote from later lines.
+        boolean isJsonPath = sql.startsWith("#>", start) && (sql.indexOf('\n', start) < 0 || isPlainLine(sql, start));
+        if ((c == '#' && !isJsonPath) || c == '$') {
             return -1;
         }
         int end = start + 1;
@@ -123,6 +156,16 @@ public enum SqlEffect {
             end++;
         }
         return end;
+    }
+
+    /** Whether every quote and comment that begins in the rest of the line also ends there. */
+    private static boolean isPlainLine(String sql, int start) {
+        int end = sql.indexOf('\n', start);
+        int at = start;
+        while (at >= 0 && at < end) {
+            at = sql.charAt(at) == '#' ? at + 1 : endOfToken(sql, at);
+        }
+        return at == end;
     }
 
     private static boolean isEscaped(String sql, int at) {

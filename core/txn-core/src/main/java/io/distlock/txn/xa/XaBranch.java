@@ -141,8 +141,8 @@ public final class XaBranch {
         }
     }
 
-    /** Rolls back the work of a branch with one session, and begins again under the same XID. */
-    public void restart(BranchConnection.Restore between) throws XAException, SQLException {
+    /** Commits or rolls back the work of a branch with one session, and begins again under the same XID. */
+    public void restart(boolean commit, BranchConnection.Restore between) throws XAException, SQLException {
         lock.lock();
         try {
             requireWorking();
@@ -151,7 +151,11 @@ public final class XaBranch {
             } catch (XAException e) {
                 log.debug("End of work in {} returned {}", id, XaError.name(e.errorCode)); // as after a deadlock
             }
-            main().rollback(xid);
+            if (commit) {
+                main().commit(xid, true);
+            } else {
+                main().rollback(xid);
+            }
             between.run();
             main().start(xid, XAResource.TMNOFLAGS);
         } finally {

@@ -24,6 +24,10 @@ class SqlEffectTests {
                 "select i.sku from item i where i.sku like replace(?,'\\\\','\\\\\\\\')",
                 "SELECT sku FROM item OFFSET ? ROWS FETCH NEXT ? ROWS ONLY",
                 "SELECT unix_timestamp(sold), to_date(?, 'YYYY'), mod(free, 2), jsonb_agg(sku) FROM item",
+                "SELECT share, uuid(), found_rows(), json_value(a, ?), st_distance(a, b) FROM item",
+                "SELECT * FROM item WHERE to_tsvector(note) @@ to_tsquery(?) OR MATCH (note) AGAINST (?)",
+                "SELECT body #>> '{a,b}'\nFROM item WHERE body #> '{a}' = ?",
+                "WITH RECURSIVE t(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM t WHERE n < 3) SELECT n FROM t",
                 "SHOW lock_timeout"
             })
     void plainRead(String sql) {
@@ -36,6 +40,10 @@ class SqlEffectTests {
                 "",
                 "SELECT * FROM item FOR UPDATE",
                 "SELECT * FROM item LOCK IN SHARE MODE",
+                "SELECT * FROM item FOR KEY SHARE",
+                "SELECT * FROM item FOR SHARE",
+                "SELECT 1 #> '\n, reserve(1) #> '",
+                "WITH t(n) AS (SELECT reserve(1)) SELECT n FROM t",
                 "SELECT * INTO copy FROM item",
                 "SELECT reserve(?)",
                 "SELECT reserve /* units */ (?)",
@@ -82,6 +90,17 @@ class SqlEffectTests {
 
             assertThat(SqlEffect.of(sql.toString())).as("%s", sql).isEqualTo(SqlEffect.UNKNOWN);
         }
+    }
+
+    @Test
+    void commitCountsOnlyAsAStatementOfAScript() {
+        assertThat(List.of("BEGIN; DELETE FROM item; COMMIT", "DELETE FROM item; -- done\n commit;"))
+                .allMatch(SqlEffect::isCommittingScript);
+        assertThat(List.of(
+                        "SELECT '; COMMIT'",
+                        "SELECT 1 /* ; commit */;",
+                        "CREATE PROCEDURE p() AS $$ BEGIN NULL; COMMIT; END $$"))
+                .noneMatch(SqlEffect::isCommittingScript);
     }
 
     @Test

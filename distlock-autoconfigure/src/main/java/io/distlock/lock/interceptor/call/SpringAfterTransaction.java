@@ -74,18 +74,21 @@ public final class SpringAfterTransaction implements AfterTransaction {
         if (!isActive()) {
             return;
         }
-        int level = isolation.current();
+        int local = isolation.current();
+        int level = Math.max(local, DeferredCommit.joinedSnapshotIsolation());
         if (level >= TransactionDefinition.ISOLATION_REPEATABLE_READ && acquiresInsideTransaction(call, held)) {
-            mode.report(
-                    logger,
-                    ("Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see"
-                                    + " the changes of the previous lock holder, and updates can be lost.")
-                            .formatted(
-                                    call.operation().name(),
-                                    level == TransactionDefinition.ISOLATION_REPEATABLE_READ
-                                            ? "REPEATABLE READ"
-                                            : "SERIALIZABLE"),
-                    "Acquire the lock before the transaction begins, or use READ COMMITTED.");
+            // Released programs take locks between the local transactions of a distributed one, also in strict mode.
+            (local >= TransactionDefinition.ISOLATION_REPEATABLE_READ ? mode : lenient)
+                    .report(
+                            logger,
+                            ("Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see"
+                                            + " the changes of the previous lock holder, and updates can be lost.")
+                                    .formatted(
+                                            call.operation().name(),
+                                            level == TransactionDefinition.ISOLATION_REPEATABLE_READ
+                                                    ? "REPEATABLE READ"
+                                                    : "SERIALIZABLE"),
+                            "Acquire the lock before the transaction begins, or use READ COMMITTED.");
         }
     }
 

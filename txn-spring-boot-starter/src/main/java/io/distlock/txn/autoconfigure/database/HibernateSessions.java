@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.spring.LibraryInternals;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.List;
 import org.apache.commons.logging.LogFactory;
@@ -29,6 +30,13 @@ public final class HibernateSessions {
         }
     }
 
+    /** Does nothing for another JPA provider. */
+    public static void disconnectIfIdle(EntityManager entities) {
+        if (ARE_POSSIBLE) {
+            OfHibernate.disconnectIfIdle(entities);
+        }
+    }
+
     /** Warns if Hibernate is present, but lacks a method that the named class calls. */
     public static void checkInternals(String caller) {
         if (ARE_POSSIBLE) {
@@ -52,15 +60,15 @@ public final class HibernateSessions {
                     TransactionSynchronizationManager.getResourceMap().values())) {
                 if (resource instanceof EntityManagerHolder holder
                         && holder.getEntityManager().isOpen()) {
-                    disconnectIfIdle(holder);
+                    disconnectIfIdle(holder.getEntityManager());
                 }
             }
         }
 
-        private static void disconnectIfIdle(EntityManagerHolder holder) {
+        private static void disconnectIfIdle(EntityManager entities) {
             SharedSessionContractImplementor session;
             try {
-                session = holder.getEntityManager().unwrap(SharedSessionContractImplementor.class);
+                session = entities.unwrap(SharedSessionContractImplementor.class);
             } catch (PersistenceException e) {
                 return; // of somebody else
             }

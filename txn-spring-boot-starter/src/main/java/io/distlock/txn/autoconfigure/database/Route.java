@@ -94,6 +94,11 @@ public final class Route {
         }
     }
 
+    /** The pool that was selected. */
+    public DataSource target() {
+        return target;
+    }
+
     /** Follows proxies and nested routers. */
     private static @Nullable DataSource select(DataSource dataSource) {
         DataSource selected = null;

@@ -11,6 +11,7 @@ import io.distlock.txn.autoconfigure.incoming.CallSupport;
 import io.distlock.txn.autoconfigure.incoming.CallWarnings;
 import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
+import io.distlock.txn.autoconfigure.incoming.OtherLockLibraries;
 import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import io.distlock.txn.remote.OutgoingCalls;
@@ -197,6 +198,7 @@ public final class HttpBranchAutoConfiguration {
                         watcher,
                         ServiceList.atomicity(environment),
                         new CallWarnings(hasRouter::obtain),
+                        new OtherLockLibraries(beans),
                         dependentCalls),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));

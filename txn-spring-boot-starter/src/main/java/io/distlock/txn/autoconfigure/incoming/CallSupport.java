@@ -12,4 +12,5 @@ public record CallSupport(
         BranchWatcher watcher,
         StrictMode strict,
         CallWarnings warnings,
+        OtherLockLibraries otherLocks,
         DependentCalls dependentCalls) {}

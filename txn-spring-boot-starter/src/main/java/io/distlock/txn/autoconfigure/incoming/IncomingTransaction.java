@@ -184,6 +184,10 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         Outcome outcome = delegate.settledOutcome().orElseThrow();
         if (outcome instanceof Outcome.InDoubt) {
             callbacks.voted();
+            support.xa()
+                    .get()
+                    .filter(xa -> delegate.ownBranches().stream().anyMatch(own -> xa.isXa(own.participant())))
+                    .ifPresent(xa -> support.otherLocks().branchPrepared());
         }
         return outcome;
     }

@@ -14,6 +14,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.core.InfrastructureProxy;
 import org.springframework.util.ClassUtils;
 
 /** Creates the proxies of pools and routers. A proxy has the class of its target, so injection by that type keeps working. */
@@ -33,12 +34,17 @@ final class DataSourceProxies {
             DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
         ProxyFactory factory = new ProxyFactory(target);
         factory.addInterface(TransparentDataSource.class);
+        factory.addInterface(InfrastructureProxy.class);
         int modifiers = target.getClass().getModifiers();
         factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(
                 (MethodInterceptor) invocation -> invoke(invocation, database, warnings, connections));
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
+        NameMatchMethodPointcutAdvisor identity =
+                new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> resourceKey(target));
+        identity.setMappedName("getWrappedObject");
+        factory.addAdvisor(identity);
         factory.setFrozen(true); // other methods then call the target directly
         return (DataSource) factory.getProxy(ClassUtils.getDefaultClassLoader());
     }
@@ -60,6 +66,14 @@ final class DataSourceProxies {
         } catch (SQLException e) {
             return Optional.empty();
         }
+    }
+
+    /** Spring asks for this key before it looks for the thread's connection. */
+    private static Object resourceKey(DataSource target) {
+        Object key = target instanceof InfrastructureProxy proxy ? proxy.getWrappedObject() : target;
+        JoinedTransaction.current()
+                .ifPresent(transaction -> transaction.locals().beforeConnectionLookup(key));
+        return key;
     }
 
     private static boolean isHikari(DataSource dataSource) {

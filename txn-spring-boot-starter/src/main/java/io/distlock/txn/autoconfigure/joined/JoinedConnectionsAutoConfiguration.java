@@ -18,6 +18,7 @@ import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.PostgresDriver;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -58,10 +59,15 @@ public final class JoinedConnectionsAutoConfiguration {
         String feature = "Joined connections";
         SpringInternals.verify(feature);
         ManagerSubclass.internals().require(feature);
+        RawConnections.internals().require(feature);
+        JoinedRouter.internals().require(feature);
+        Callers.hibernateInternals().require(feature);
         LibraryInternals.of("the PostgreSQL driver")
                 .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
                 .require(feature);
-        HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + ".JpaWork");
+        for (String caller : List.of(".JpaWork", ".DetachedEntities", ".RoutedContexts")) {
+            HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + caller);
+        }
         return new JoinedManagers();
     }
 
@@ -81,7 +87,7 @@ public final class JoinedConnectionsAutoConfiguration {
         JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
                 managers,
                 dataSource -> known.computeIfAbsent(dataSource, limits::of),
-                dataSources::isKnown,
+                dataSources,
                 new LockWaitLimit(properties.lockWait()),
                 new JoinedWarnings(ServiceList.atomicity(environment)));
         return new JoinedMode(setup);

@@ -34,6 +34,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -58,6 +60,7 @@ final class JoinedDataSources
 
     private final Set<DataSource> exempt =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final Map<DelegatingDataSource, String> wrappers = new ConcurrentHashMap<>();
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
 
     /** Caches {@link #isKnown}, which runs before statements. */
@@ -87,6 +90,7 @@ final class JoinedDataSources
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        useProxy(bean);
         // A scoped target can be replaced, so its proxy joins instead.
         if (!(bean instanceof DataSource dataSource) || ScopedProxyUtils.isScopedTarget(name)) {
             return bean;
@@ -133,6 +137,21 @@ final class JoinedDataSources
         return result;
     }
 
+    /** Whether it is the pool or router behind a proxy. */
+    boolean hasProxy(DataSource dataSource) {
+        return replacements.get(dataSource) instanceof TransparentDataSource;
+    }
+
+    /** A wrapper's new target has no proxy, so nothing else would notice its use. */
+    void reportReplacedTargets() {
+        wrappers.forEach((wrapper, name) -> {
+            DataSource target = wrapper.getTargetDataSource();
+            if (target != null && !isKnown(target) && !target.equals(replacements.get(target))) {
+                warnings.replacedTarget(name);
+            }
+        });
+    }
+
     /** Prefers a database in which this thread's call has written, because its marker then needs no further branch. */
     Optional<LocalXaBranches.Database> markerDatabase() {
         List<JoinedPool> used = JoinedTransaction.current().orElseThrow().work().poolsWithWork();
@@ -176,6 +195,7 @@ final class JoinedDataSources
                 && wrapper.getTargetDataSource() != null
                 && !(wrapper instanceof ScopedObject)) {
             wrapper.setTargetDataSource(join(wrapper.getTargetDataSource(), name));
+            wrappers.put(wrapper, name);
             return wrapper;
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
@@ -219,6 +239,23 @@ final class JoinedDataSources
             if (!DataSourceKind.of(name, beans()).isVariable()) {
                 DataSourceProxies.databaseBehind(bean).ifPresent(database -> database.addFront(bean));
             }
+        }
+        for (String name : beans().getSingletonNames()) {
+            useProxy(beans().getSingleton(name));
+        }
+    }
+
+    /** A template with a raw reference to a pool would join only inside local transactions. */
+    private void useProxy(@Nullable Object bean) {
+        if (bean instanceof ScopedObject) {
+            return;
+        }
+        Object operations = bean instanceof NamedParameterJdbcTemplate named ? named.getJdbcOperations() : bean;
+        if (operations instanceof JdbcTemplate template
+                && template.getClass() == JdbcTemplate.class
+                && template.getDataSource() != null
+                && hasProxy(template.getDataSource())) {
+            template.setDataSource(replacements.get(template.getDataSource()));
         }
     }
 

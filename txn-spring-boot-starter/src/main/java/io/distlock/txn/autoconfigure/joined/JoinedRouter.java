@@ -1,12 +1,15 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.spring.LibraryInternals;
+import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.xa.joined.JoinedWork;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,6 +40,9 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     private static final String DYNAMIC_ROUTER = "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource";
     private static final String DYNAMIC_TRANSACTIONS = "com.baomidou.dynamic.datasource.tx.TransactionContext";
 
+    private static final String RESOLVED = "resolvedDataSources";
+    private static final String RESOLVED_DEFAULT = "resolvedDefaultDataSource";
+
     private final DataSource router;
     private final String name;
     private final Targets targets;
@@ -62,7 +68,13 @@ final class JoinedRouter implements DataSourceProxies.Connections {
                 : ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(DYNAMIC_TRANSACTIONS, loader), "getXID");
     }
 
-    /** Joins the router's targets. Leaves the router unchanged, unless its own {@code getConnection()} has to reach their proxies. */
+    static LibraryInternals internals() {
+        return LibraryInternals.of("Spring Framework")
+                .field(AbstractRoutingDataSource.class, RESOLVED)
+                .field(AbstractRoutingDataSource.class, RESOLVED_DEFAULT);
+    }
+
+    /** Joins the router's targets, and leaves the router unchanged. */
     static JoinedRouter of(DataSource router, String name, Targets targets) {
         JoinedRouter joined = new JoinedRouter(router, name, targets);
         if (router instanceof AbstractRoutingDataSource spring) {
@@ -70,7 +82,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         } else {
             Method getter = ClassUtils.getMethodIfAvailable(router.getClass(), "getDataSources");
             if (getter != null && ReflectionUtils.invokeMethod(getter, router) instanceof Map<?, ?> found) {
-                var unused = joined.joinAll(found);
+                joined.joinAll(found);
             }
         }
         return joined;
@@ -84,6 +96,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
             transaction.transactionOfRouter(name);
             return router.getConnection();
         }
+        Object resolved = substituteTargets();
         DataSource target = Route.targetOf(router);
         DataSource replacement = targets.replacementOf(target).orElse(null);
         if (replacement == null) {
@@ -93,6 +106,12 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         }
         Connection connection =
                 (preparesConnections ? router : Objects.requireNonNullElse(replacement, target)).getConnection();
+        if (!isStillResolved(resolved) && !targets.isExempt(target) && RawConnections.isRaw(connection)) {
+            connection.close();
+            throw new SQLTransientConnectionException(
+                    "The routing DataSource '%s' was initialized again while it selected a connection. Retry the request"
+                            .formatted(name));
+        }
         return targets.isExempt(target) ? accepted(connection) : connection;
     }
 
@@ -103,26 +122,52 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         } catch (IllegalStateException selectsTargetsItself) {
             return;
         }
-        Map<Object, Object> replacements = joinAll(resolved);
+        joinAll(resolved);
         DataSource fallback = spring.getResolvedDefaultDataSource();
-        DataSource fallbackReplacement = fallback == null ? null : targets.join(fallback, name + ".(default)");
-        if (preparesConnections && !(replacements.equals(resolved) && Objects.equals(fallbackReplacement, fallback))) {
-            spring.setTargetDataSources(replacements);
-            if (fallbackReplacement != null) {
-                spring.setDefaultTargetDataSource(fallbackReplacement);
-            }
-            spring.initialize();
+        if (fallback != null) {
+            targets.join(fallback, name + ".(default)");
         }
     }
 
     /** A pool with several keys is named after the first, on every instance. */
-    private Map<Object, Object> joinAll(Map<?, ?> byKey) {
-        Map<Object, Object> replacements = new HashMap<>();
+    private void joinAll(Map<?, ?> byKey) {
         byKey.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> String.valueOf(entry.getKey())))
-                .forEach(entry -> replacements.put(
-                        entry.getKey(), targets.join((DataSource) entry.getValue(), name + "." + entry.getKey())));
-        return replacements;
+                .forEach(entry -> targets.join((DataSource) entry.getValue(), name + "." + entry.getKey()));
+    }
+
+    /**
+     * Lets the router's own {@code getConnection()} reach the proxies. Changes only Spring's private copy of the targets, which the
+     * application replaces whenever it initializes the router again.
+     *
+     * @return that copy; null if this router needs no substitution
+     */
+    @SuppressWarnings("unchecked")
+    private @Nullable Object substituteTargets() {
+        if (!preparesConnections || !(router instanceof AbstractRoutingDataSource spring)) {
+            return null;
+        }
+        Map<Object, DataSource> resolved = (Map<Object, DataSource>) ReflectionUtils.getField(field(RESOLVED), router);
+        if (resolved != null && !resolved.values().stream().allMatch(TransparentDataSource.class::isInstance)) {
+            resolved.replaceAll((key, target) -> targets.replacementOf(target).orElse(target));
+        }
+        DataSource fallback = spring.getResolvedDefaultDataSource();
+        if (fallback != null) {
+            targets.replacementOf(fallback)
+                    .filter(replacement -> !(fallback instanceof TransparentDataSource))
+                    .ifPresent(replacement -> ReflectionUtils.setField(field(RESOLVED_DEFAULT), router, replacement));
+        }
+        return resolved;
+    }
+
+    private boolean isStillResolved(@Nullable Object resolved) {
+        return resolved == null || resolved == ReflectionUtils.getField(field(RESOLVED), router);
+    }
+
+    private static Field field(String name) {
+        Field field = Objects.requireNonNull(ReflectionUtils.findField(AbstractRoutingDataSource.class, name));
+        ReflectionUtils.makeAccessible(field);
+        return field;
     }
 
     /** The router's transaction manager joins, and would otherwise report this connection as one that has escaped. */

@@ -8,8 +8,11 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -31,6 +34,10 @@ final class JoinedScope implements TransactionSynchronization {
 
     private String name = "A local transaction";
     private @Nullable TransactionStatus sameMethod;
+    private @Nullable ConnectionHolder connection;
+    private boolean isCommitted;
+    private boolean isSuspended;
+    private boolean isEnded;
 
     private JoinedScope(Transaction transaction, JoinedWork work, DeferredCallbacks callbacks, boolean hasCommit) {
         this.transaction = transaction;
@@ -42,8 +49,17 @@ final class JoinedScope implements TransactionSynchronization {
 
     /** For a transaction that has just begun. */
     static JoinedScope of(
-            Transaction transaction, JoinedWork work, DeferredCallbacks callbacks, TransactionDefinition definition) {
+            Transaction transaction,
+            JoinedWork work,
+            DeferredCallbacks callbacks,
+            TransactionDefinition definition,
+            DefaultTransactionStatus status) {
         JoinedScope scope = new JoinedScope(transaction, work, callbacks, true);
+        if (status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
+                && jdbc.hasConnectionHolder()
+                && isBound(jdbc.getConnectionHolder())) {
+            scope.connection = jdbc.getConnectionHolder();
+        }
         scope.name = Objects.requireNonNullElse(definition.getName(), scope.name);
         scope.sameMethod = AnnotatedMethod.sharing(definition).orElse(null);
         return scope.register();
@@ -54,7 +70,35 @@ final class JoinedScope implements TransactionSynchronization {
         return new JoinedScope(transaction, work, callbacks, false).register();
     }
 
-    void deferCallbacks() {
+    /** Whether another transaction has taken over the thread's synchronization. */
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    /** Whether a manager has taken its connection off the thread, which only {@code REQUIRES_NEW} and {@code NOT_SUPPORTED} do. */
+    boolean isDisplaced() {
+        return connection != null && !isBound(connection);
+    }
+
+    boolean isRolledBack() {
+        return hasCommit && !isCommitted;
+    }
+
+    /** Also called directly, because a manager can have synchronization disabled. Idempotent. */
+    void ended() {
+        if (isEnded || !isRolledBack()) {
+            return;
+        }
+        isEnded = true;
+        if (sameMethod != null) {
+            sameMethod.setRollbackOnly();
+        } else {
+            doomIfBranchesSince(branchesBefore);
+        }
+    }
+
+    void committed() {
+        isCommitted = true;
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             callbacks.takeFromThread(one -> !(one instanceof JoinedScope), boundBefore);
         }
@@ -67,7 +111,7 @@ final class JoinedScope implements TransactionSynchronization {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void beforeCompletion() {
-                    deferCallbacks();
+                    committed();
                 }
             });
         }
@@ -84,15 +128,24 @@ final class JoinedScope implements TransactionSynchronization {
     }
 
     @Override
+    public void suspend() {
+        isSuspended = true;
+    }
+
+    @Override
+    public void resume() {
+        isSuspended = false;
+    }
+
+    @Override
     public void afterCompletion(int status) {
-        if (!hasCommit || status == STATUS_COMMITTED) {
-            return;
+        if (status != STATUS_COMMITTED) {
+            ended();
         }
-        if (sameMethod != null) {
-            sameMethod.setRollbackOnly();
-        } else {
-            doomIfBranchesSince(branchesBefore);
-        }
+    }
+
+    private static boolean isBound(ConnectionHolder holder) {
+        return TransactionSynchronizationManager.getResourceMap().containsValue(holder);
     }
 
     private void doomIfBranchesSince(int count) {

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -39,7 +38,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     record Setup(
             JoinedManagers managers,
             Function<DataSource, JoinedWorkLimit> limits,
-            Predicate<DataSource> isKnown,
+            JoinedDataSources dataSources,
             LockWaitLimit lockWait,
             JoinedWarnings warnings) {}
 
@@ -185,7 +184,33 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
                         currentMethod(), transaction, pool.participant().name());
     }
 
+    @Override
+    public boolean isCalledByIsolatedWork() {
+        return !locals.isBeginningJoined() && Callers.includeIsolatedWork();
+    }
+
+    @Override
+    public void closedWithoutCommit(JoinedPool pool) {
+        if (!Callers.includeMyBatis()) {
+            setup.warnings().closedWithoutCommit(transaction, pool.participant().name());
+        }
+    }
+
+    @Override
+    public void warn(String problem, String remedy) {
+        setup.warnings().difference(transaction, problem, remedy);
+    }
+
     // -- for locks
+
+    @Override
+    public int snapshotIsolation() {
+        try {
+            return work.snapshotIsolation();
+        } catch (SQLException broken) {
+            return Connection.TRANSACTION_NONE; // the branch cannot commit
+        }
+    }
 
     @Override
     public boolean defers(TransactionExecution execution) {
@@ -211,7 +236,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
 
     @Override
     public void beforeCommit() {
-        locals.beforeLookup();
+        locals.beforeDistributedCommit();
     }
 
     @Override
@@ -237,6 +262,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
 
     @Override
     public boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
+        work.verifyWrites();
         return work.hasWritten() || work.otherBranches() != 0;
     }
 
@@ -268,6 +294,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public void ending() {
         isEnding = true;
+        setup.dataSources().reportReplacedTargets();
         locals.ending();
         work.ending();
         callbacks.registerDeferred();

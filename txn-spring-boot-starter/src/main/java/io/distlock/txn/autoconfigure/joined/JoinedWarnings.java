@@ -120,6 +120,43 @@ final class JoinedWarnings {
                 "Declare the pool as a bean. If its work is meant to be independent, also name it in distlock.txn.xa.non-xa-data-sources.");
     }
 
+    void rawPool(Transaction transaction) {
+        difference(
+                transaction,
+                "runs SQL through a direct reference to a pool, instead of its bean. Its writes do not join, and a rollback does not undo them.",
+                "Inject the DataSource bean.");
+    }
+
+    void replacedTarget(String name) {
+        lenient.report(
+                logger,
+                "The target of DataSource '%s' was replaced after startup. It does not join distributed transactions, and a rollback does not undo its writes."
+                        .formatted(name),
+                "Use a DataSource bean as the new target, or restart the application.");
+    }
+
+    void closedWithoutCommit(Transaction transaction, String database) {
+        difference(
+                transaction,
+                "closes a connection of '%s' without committing its changes. They commit with the transaction, although the pool would roll them back."
+                        .formatted(database),
+                "Call commit() or rollback(), or run the statements in a @Transactional method.");
+    }
+
+    void executionListener(Transaction transaction, Object listener) {
+        difference(
+                transaction,
+                "calls afterCommit of the TransactionExecutionListener %s at a local commit, which can still be rolled back."
+                        .formatted(listener.getClass().getName()),
+                "Use a TransactionSynchronization or @TransactionalEventListener for actions that need the outcome.");
+    }
+
+    /** Code can behave differently than it does alone. Such code is often correct, so it is never rejected. */
+    void difference(Transaction transaction, String problem, String remedy) {
+        lenient.report(
+                logger, "Transaction '%s' %s".formatted(transaction.options().name(), problem), remedy);
+    }
+
     void unprocessedBean(String name) {
         lenient.report(
                 logger,

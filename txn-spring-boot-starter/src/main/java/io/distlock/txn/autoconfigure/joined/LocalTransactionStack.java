@@ -6,22 +6,23 @@ import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import io.distlock.txn.xa.joined.JoinedWork;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -71,7 +72,12 @@ final class LocalTransactionStack {
     private final JoinedWarnings warnings;
     private final BooleanSupplier acceptsWork;
     private final JoinedManagers managers;
-    private final Predicate<DataSource> isKnown;
+    private final JoinedDataSources dataSources;
+    private final Optional<MethodContexts> contexts;
+
+    /** Includes the connection of a {@code @Transactional} test, in which the work is meant to stay. */
+    private final List<Object> boundBefore =
+            List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
 
     /** The innermost comes first. Spring reports the end of some levels to no method, so completed ones are removed on access. */
     private final Deque<Level> levels = new ArrayDeque<>();
@@ -93,7 +99,11 @@ final class LocalTransactionStack {
         this.callbacks = callbacks;
         this.warnings = setup.warnings();
         this.managers = setup.managers();
-        this.isKnown = setup.isKnown();
+        this.dataSources = setup.dataSources();
+        this.contexts = HAS_JPA
+                ? Optional.of(new MethodContexts(work::writeCount, (problem, remedy) -> setup.warnings()
+                        .difference(transaction, problem, remedy)))
+                : Optional.empty();
         this.acceptsWork = acceptsWork;
     }
 
@@ -102,7 +112,7 @@ final class LocalTransactionStack {
     }
 
     boolean isIndependent() {
-        return (beginning != null && beginning.isIndependent()) || isIndependent(levels().peek());
+        return (beginning != null && beginning.isIndependent()) || isIndependent(levels().peek()) || isDisplaced();
     }
 
     boolean isBeginningJoined() {
@@ -142,10 +152,23 @@ final class LocalTransactionStack {
         }
     }
 
-    /** A manager is about to look for its transaction, and must not find a persistence context that was used outside of one. */
+    /** A manager is about to look for its transaction, which must see the changes that were made outside of one. */
     void beforeLookup() {
-        if (HAS_JPA && isInDistributedMethod() && TransactionSynchronizationManager.isSynchronizationActive()) {
-            JpaWork.completeContexts();
+        contextsOfMethod().ifPresent(MethodContexts::flush);
+    }
+
+    /** The before-commit callbacks of a {@code @DistributedTransaction} method are about to run. */
+    void beforeDistributedCommit() {
+        contextsOfMethod().ifPresent(MethodContexts::beforeCommit);
+    }
+
+    /** A user of a pool's proxy must not get the connection that a raw reference has left on the thread. */
+    void beforeConnectionLookup(Object pool) {
+        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder && isRaw(holder)) {
+            if (isJoining()) {
+                warnings.rawPool(transaction);
+            }
+            RawConnections.release(holder);
         }
     }
 
@@ -165,7 +188,8 @@ final class LocalTransactionStack {
             }
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
                     .forEach(TransactionSynchronization::suspend);
-        } else if (synchronizationOwner() == Kind.HANDLER && isJoining()) {
+            contexts.ifPresent(MethodContexts::followRoutes);
+        } else if ((synchronizationOwner() == Kind.HANDLER || isInnermostSuspended()) && isJoining()) {
             warnings.unobservedManager(transaction);
         }
     }
@@ -177,13 +201,17 @@ final class LocalTransactionStack {
 
     void entered(DefaultTransactionStatus status, TransactionDefinition definition, Kind ofManager) {
         Kind kind = kindOf(definition, ofManager);
+        if (!definition.isReadOnly()) {
+            contexts.ifPresent(MethodContexts::detach);
+        }
         if (kind.isIndependent()) {
-            if (!isIndependent()) {
+            if (!isIndependent(levels().peek())) {
                 callbacks.suspend();
             }
             levels().push(new Level(kind, status, null));
         } else if (status.isNewTransaction()) {
-            levels().push(new Level(Kind.JOINED, status, JoinedScope.of(transaction, work, callbacks, definition)));
+            levels().push(new Level(
+                    Kind.JOINED, status, JoinedScope.of(transaction, work, callbacks, definition, status)));
         } else if (status.isNewSynchronization()) {
             levels().push(new Level(Kind.JOINED, status, JoinedScope.withoutCommit(transaction, work, callbacks)));
         }
@@ -195,13 +223,26 @@ final class LocalTransactionStack {
                 && !status.isReadOnly()
                 && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
                 && jdbc.hasConnectionHolder()
-                && isForeign(jdbc.getConnectionHolder().getConnection())) {
+                && RawConnections.isRaw(jdbc.getConnectionHolder().getConnection())) {
             warnings.foreignConnection(transaction, manager);
         }
     }
 
-    void committed(DefaultTransactionStatus status) {
-        scopeOf(status).ifPresent(JoinedScope::deferCallbacks);
+    void committed(DefaultTransactionStatus status, Collection<TransactionExecutionListener> listeners) {
+        if (!status.isReadOnly()) {
+            contexts.ifPresent(MethodContexts::localCommitted);
+        }
+        scopeOf(status).ifPresent(scope -> {
+            scope.committed();
+            listeners.stream()
+                    .filter(listener -> !status.isReadOnly() && actsAfterCommit(listener))
+                    .forEach(listener -> warnings.executionListener(transaction, listener));
+        });
+    }
+
+    /** A local transaction has ended, either way. */
+    void completed() {
+        var unused = levels();
     }
 
     /** The distributed transaction is about to end. */
@@ -218,23 +259,58 @@ final class LocalTransactionStack {
 
     /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */
     private void reportUnknownPools() {
-        for (Object key : TransactionSynchronizationManager.getResourceMap().keySet()) {
-            if (key instanceof DataSource dataSource && !isKnown.test(dataSource) && isJoining()) {
+        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
+            if (!(key instanceof DataSource dataSource) || !isJoining()) {
+                return;
+            }
+            if (dataSources.hasProxy(dataSource)) {
+                if (resource instanceof ConnectionHolder holder && isRaw(holder)) {
+                    warnings.rawPool(transaction);
+                }
+            } else if (!dataSources.isKnown(dataSource)) {
                 warnings.unknownPool(transaction);
             }
+        });
+    }
+
+    private boolean isRaw(ConnectionHolder holder) {
+        return RawConnections.isIn(holder) && !boundBefore.contains(holder);
+    }
+
+    private Optional<MethodContexts> contextsOfMethod() {
+        return contexts.filter(
+                any -> isInDistributedMethod() && TransactionSynchronizationManager.isSynchronizationActive());
+    }
+
+    /** Detects the independent transactions of managers that are not beans. */
+    private boolean isDisplaced() {
+        for (Level level : levels()) {
+            if (level.scope() != null && level.scope().isDisplaced()) {
+                return true;
+            }
         }
+        return false;
+    }
+
+    private boolean isInnermostSuspended() {
+        Level innermost = levels().peek();
+        return innermost != null
+                && innermost.scope() != null
+                && innermost.scope().isSuspended();
+    }
+
+    /** Those of distlock know which commits are deferred. */
+    private static boolean actsAfterCommit(TransactionExecutionListener listener) {
+        Class<?> implementer = ClassUtils.getMethod(
+                        listener.getClass(), "afterCommit", TransactionExecution.class, Throwable.class)
+                .getDeclaringClass();
+        return implementer != TransactionExecutionListener.class
+                && Stream.of("io.distlock.lock.", "io.distlock.txn.autoconfigure.messaging.")
+                        .noneMatch(implementer.getName()::startsWith);
     }
 
     private static boolean isIndependent(@Nullable Level level) {
         return level != null && level.kind().isIndependent();
-    }
-
-    private static boolean isForeign(Connection connection) {
-        try {
-            return !connection.isWrapperFor(JoinedWork.Handle.class);
-        } catch (SQLException broken) {
-            return false; // its commit fails too
-        }
     }
 
     private Kind kindOf(TransactionDefinition definition, Kind ofManager) {
@@ -269,6 +345,10 @@ final class LocalTransactionStack {
     private Deque<Level> levels() {
         while (!levels.isEmpty() && levels.element().isCompleted()) {
             Level ended = levels.pop();
+            if (ended.scope() != null && ended.scope().isRolledBack()) {
+                ended.scope().ended();
+                contexts.ifPresent(MethodContexts::localRolledBack);
+            }
             if (isIndependent(ended) && !isIndependent(levels.peek())) {
                 callbacks.resume();
             }

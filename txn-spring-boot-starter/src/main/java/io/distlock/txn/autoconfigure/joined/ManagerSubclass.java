@@ -33,11 +33,18 @@ import org.springframework.util.ReflectionUtils;
 final class ManagerSubclass implements MethodInterceptor {
 
     private static final Map<String, List<Class<?>>> OBSERVED = Map.of(
-            "doGetTransaction", List.of(),
-            "doBegin", List.of(Object.class, TransactionDefinition.class),
-            "prepareSynchronization", List.of(DefaultTransactionStatus.class, TransactionDefinition.class),
-            "doCommit", List.of(DefaultTransactionStatus.class),
-            "isEnforceReadOnly", List.of());
+            "doGetTransaction",
+            List.of(),
+            "doBegin",
+            List.of(Object.class, TransactionDefinition.class),
+            "prepareSynchronization",
+            List.of(DefaultTransactionStatus.class, TransactionDefinition.class),
+            "doCommit",
+            List.of(DefaultTransactionStatus.class),
+            "doCleanupAfterCompletion",
+            List.of(Object.class),
+            "isEnforceReadOnly",
+            List.of());
     private static final CallbackFilter FILTER = method -> isObserved(method) ? 1 : 0;
 
     private final String name;
@@ -91,6 +98,7 @@ final class ManagerSubclass implements MethodInterceptor {
                 locals.entered((DefaultTransactionStatus) arguments[0], (TransactionDefinition) arguments[1], kind);
                 return null;
             }
+            case "doCleanupAfterCompletion" -> locals.completed();
             case "isEnforceReadOnly" -> {
                 // SET TRANSACTION would fail in a branch, or apply to its later transactions too.
                 return !locals.isBeginningJoined() && Boolean.TRUE.equals(proxy.invokeSuper(manager, arguments));
@@ -102,7 +110,8 @@ final class ManagerSubclass implements MethodInterceptor {
                 boolean rollsBack = status.isGlobalRollbackOnly();
                 proxy.invokeSuper(manager, arguments);
                 if (!rollsBack) {
-                    locals.committed(status);
+                    locals.committed(
+                            status, ((AbstractPlatformTransactionManager) manager).getTransactionExecutionListeners());
                 }
                 return null;
             }

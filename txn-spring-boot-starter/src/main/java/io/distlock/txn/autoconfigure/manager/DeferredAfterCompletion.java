@@ -1,13 +1,18 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import io.distlock.spring.IsolationGuard;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Collectors;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -34,17 +39,37 @@ final class DeferredAfterCompletion {
         if (late.isEmpty()) {
             return;
         }
+        List<TransactionSynchronization> detached =
+                DetachedCallbacks.of(late).leaveThread().forRegistration();
+        Iterator<TransactionSynchronization> next = detached.iterator();
         Synchronizations.replace(all.stream()
-                .map(synchronization ->
-                        canBeLate(synchronization) ? new OnlyAfterCommit(synchronization) : synchronization)
+                .map(synchronization -> canBeLate(synchronization) ? new OnlyAfterCommit(next.next()) : synchronization)
                 .toList());
-        late.forEach(Synchronizations::leaveThread);
-        transaction
-                .completion()
-                .thenAccept(outcome -> run(
-                        executor,
-                        () -> TransactionSynchronizationUtils.invokeAfterCompletion(
-                                new ArrayList<>(late), status(outcome))));
+        CompletableFuture<Boolean> threadIsDone = new CompletableFuture<>();
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                threadIsDone.complete(true);
+            }
+        });
+        transaction.completion().thenAccept(outcome -> {
+            // Callbacks share state with their afterCommit, so they wait for it. Locks do not, because it may be
+            // waiting for them.
+            boolean isEarly = !threadIsDone.isDone();
+            Map<Boolean, List<TransactionSynchronization>> waits = detached.stream()
+                    .collect(Collectors.partitioningBy(one -> isEarly && !(one instanceof IsolationGuard)));
+            complete(waits.getOrDefault(false, List.of()), outcome, executor);
+            var unused = threadIsDone.thenRun(() -> complete(waits.getOrDefault(true, List.of()), outcome, executor));
+        });
+    }
+
+    private static void complete(
+            List<TransactionSynchronization> synchronizations, Outcome outcome, Executor executor) {
+        if (!synchronizations.isEmpty()) {
+            run(
+                    executor,
+                    () -> TransactionSynchronizationUtils.invokeAfterCompletion(synchronizations, status(outcome)));
+        }
     }
 
     /** Those that Spring has for connections and the like belong to the thread. */

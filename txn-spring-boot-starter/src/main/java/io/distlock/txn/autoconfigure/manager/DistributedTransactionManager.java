@@ -5,6 +5,7 @@ import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.Objects;
@@ -209,8 +210,12 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                 && status.isNewSynchronization()
                 && !transaction(status).current().work().takesEntities()) {
             try {
+                // Joined connections flush shared contexts after the before-commit callbacks.
+                boolean flushesLater = ConnectionWork.current().runsLocalTransactions();
                 UnboundEntityManagers.requireNone(
-                        TransactionSynchronizationManager.getSynchronizations(),
+                        TransactionSynchronizationManager.getSynchronizations().stream()
+                                .filter(one -> !flushesLater || !SynchronizationKind.PERSISTENCE_CONTEXT.matches(one))
+                                .toList(),
                         transaction(status).current().transaction().options().name());
             } catch (IllegalTransactionStateException e) {
                 setRollbackOnly(status, e);

@@ -13,20 +13,27 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * Synchronizations that were taken from a transaction to wait for a later outcome, with the resources that they have bound, such as a Kafka
- * producer. Confined to one thread at a time.
+ * producer, and their thread-local values. Confined to one thread at a time.
  */
 public final class DetachedCallbacks {
 
     private final List<TransactionSynchronization> synchronizations;
+    private final CallbackThreadLocals threadLocals;
     private final Map<Object, Object> resources = new HashMap<>();
 
     private DetachedCallbacks(List<TransactionSynchronization> synchronizations) {
         this.synchronizations = synchronizations;
+        this.threadLocals = CallbackThreadLocals.take(synchronizations);
     }
 
     /** Takes the matching after-callbacks from this thread's transaction, which Spring then completes without them. */
     public static DetachedCallbacks take(Predicate<TransactionSynchronization> filter) {
         return new DetachedCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
+    }
+
+    /** For synchronizations that the caller removes from the transaction itself. */
+    public static DetachedCallbacks of(List<TransactionSynchronization> synchronizations) {
+        return new DetachedCallbacks(synchronizations);
     }
 
     public boolean isEmpty() {
@@ -94,7 +101,7 @@ public final class DetachedCallbacks {
         Map<Object, Object> others = unbind(resources.keySet());
         resources.forEach(TransactionSynchronizationManager::bindResource);
         try {
-            callback.run();
+            threadLocals.apply(callback);
         } finally {
             resources.keySet().retainAll(unbind(resources.keySet()).keySet());
             others.forEach(TransactionSynchronizationManager::bindResource);

@@ -6,6 +6,9 @@ import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.context.event.ApplicationListenerMethodAdapter;
+import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -20,6 +23,8 @@ public final class SpringInternals {
     private static final @Nullable Method OWNS_HOLDER =
             ReflectionUtils.findMethod(ResourceHolderSynchronization.class, "shouldUnbindAtCompletion");
 
+    private static final String LISTENER_METHOD = "targetMethod";
+
     private SpringInternals() {}
 
     /**
@@ -30,6 +35,7 @@ public final class SpringInternals {
      */
     public static void verify(String feature) {
         LibraryInternals internals = LibraryInternals.of("Spring Framework")
+                .field(ApplicationListenerMethodAdapter.class, LISTENER_METHOD)
                 .expect(HOLDER != null, "ResourceHolderSynchronization.resourceHolder")
                 .expect(OWNS_HOLDER != null, "ResourceHolderSynchronization.shouldUnbindAtCompletion");
         ClassLoader loader = SpringInternals.class.getClassLoader();
@@ -53,6 +59,14 @@ public final class SpringInternals {
         Method method = Objects.requireNonNull(OWNS_HOLDER);
         ReflectionUtils.makeAccessible(method);
         return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(method, synchronization));
+    }
+
+    /** The {@code @TransactionalEventListener} method that a synchronization runs after the commit or rollback, if any. */
+    static Optional<Method> listenerMethodOf(TransactionSynchronization synchronization) {
+        return listenerOf(synchronization)
+                .filter(listener -> listener instanceof ApplicationListenerMethodAdapter
+                        && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT)
+                .map(listener -> (Method) new DirectFieldAccessor(listener).getPropertyValue(LISTENER_METHOD));
     }
 
     /** The event listener that a synchronization runs, if any. */

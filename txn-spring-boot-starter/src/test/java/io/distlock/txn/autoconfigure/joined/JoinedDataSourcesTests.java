@@ -13,9 +13,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -23,7 +25,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -154,6 +158,112 @@ class JoinedDataSourcesTests {
 
                     assertThat(output).contains(warning);
                 });
+    }
+
+    @Test
+    void rawReferenceToAPoolTakesPartInLocalTransactions() {
+        service.withBean("dataSource", DataSource.class, () -> east).run(context -> {
+            new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)))
+                    .executeWithoutResult(status -> {
+                        insert(east, "a");
+                        status.setRollbackOnly();
+                    });
+
+            assertThat(notes(east)).isEmpty();
+        });
+    }
+
+    @Test
+    void rawReferenceIsReportedAndDoesNotKeepTheBeanFromJoining(CapturedOutput output) {
+        service.withBean("dataSource", DataSource.class, () -> east).run(context -> {
+            rollBack(context, () -> {
+                insert(east, "raw");
+                insert(context.getBean(DataSource.class), "joined");
+            });
+
+            assertThat(notes(east)).containsExactly("raw");
+            assertThat(output).contains("through a direct reference to a pool");
+        });
+    }
+
+    @Test
+    void templateBeanWithARawReferenceJoins() {
+        service.withBean(JdbcTemplate.class, () -> new JdbcTemplate(east))
+                .withBean("dataSource", DataSource.class, () -> east)
+                .run(context -> {
+                    rollBack(
+                            context, () -> context.getBean(JdbcTemplate.class).update("INSERT INTO note VALUES ('a')"));
+
+                    assertThat(notes(east)).isEmpty();
+                });
+    }
+
+    @Test
+    void routerKeepsItsOwnMapOfTenants() {
+        Map<Object, Object> tenants = new HashMap<>(Map.of("east", east));
+        TenantRouter own = new TenantRouter(east, west);
+        own.setTargetDataSources(tenants);
+        own.setDefaultTargetDataSource(east);
+
+        service.withBean("dataSource", Router.class, () -> own).run(context -> {
+            Router router = context.getBean(Router.class);
+            commit(context, () -> insert(router, "of east"));
+
+            tenants.put("west", west);
+            router.afterPropertiesSet();
+            rollBack(context, () -> insert(router, "undone"));
+            router.select("west");
+            insert(router, "of west");
+
+            assertThat(notes(router)).containsExactly("of west");
+            router.select("east");
+            assertThat(notes(router)).containsExactly("of east");
+        });
+    }
+
+    @Test
+    void replacedTargetOfAWrapperIsReported(CapturedOutput output) {
+        DelegatingDataSource wrapper = new DelegatingDataSource(east);
+
+        service.withBean("dataSource", DataSource.class, () -> wrapper).run(context -> {
+            commit(context, () -> insert(wrapper, "a"));
+            assertThat(output).doesNotContain("was replaced");
+
+            wrapper.setTargetDataSource(west);
+            rollBack(context, () -> insert(wrapper, "b"));
+
+            assertThat(output).contains("The target of DataSource 'dataSource' was replaced");
+        });
+    }
+
+    @Test
+    void readThroughASecondPoolOfTheSameDatabaseIsReported(CapturedOutput output) {
+        JdbcDataSource reader = new JdbcDataSource();
+        reader.setURL(((JdbcDataSource) east).getURL());
+
+        service.withBean("writer", DataSource.class, () -> east)
+                .withBean("reader", DataSource.class, () -> reader)
+                .withBean("other", DataSource.class, () -> west)
+                .run(context -> commit(context, () -> {
+                    insert(context.getBean("writer", DataSource.class), "a");
+                    notes(context.getBean("other", DataSource.class));
+                    notes(context.getBean("reader", DataSource.class));
+                }));
+
+        assertThat(output).contains("reads table 'note' through 'reader'").doesNotContain("through 'other'");
+    }
+
+    @Test
+    void closeWithoutCommitIsReported(CapturedOutput output) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(east);
+        pool.setAutoCommit(false);
+
+        service.withBean("dataSource", HikariDataSource.class, () -> pool)
+                .run(context -> commit(context, () -> insert(context.getBean(DataSource.class), "a")));
+
+        assertThat(notes(east)).containsExactly("a");
+        assertThat(output).contains("closes a connection of 'dataSource' without committing");
     }
 
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {

@@ -12,6 +12,7 @@ import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -23,6 +24,8 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -110,6 +113,38 @@ class JoinedManagersTests {
         });
 
         assertThat(output).contains(warning);
+    }
+
+    @Test
+    void newTransactionOfAManagerThatIsNoBeanIsIndependent() {
+        service.run(context -> {
+            DataSource orders = dataSource(context, "orders");
+            TransactionTemplate library = new TransactionTemplate(new JdbcTransactionManager(orders));
+            library.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            rollBack(context, () -> template(context, "orders").executeWithoutResult(outer -> {
+                insert(orders, "a");
+                library.executeWithoutResult(inner -> insert(orders, "independent"));
+                insert(orders, "b");
+            }));
+
+            assertThat(notes(orders)).containsExactly("independent");
+        });
+    }
+
+    @Test
+    void executionListenerIsReported(CapturedOutput output) {
+        service.run(context -> {
+            context.getBean("ordersManager", JdbcTransactionManager.class)
+                    .addListener(new TransactionExecutionListener() {
+                        @Override
+                        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {}
+                    });
+
+            commit(context, () -> template(context, "orders").executeWithoutResult(status -> {}));
+
+            assertThat(output).contains("calls afterCommit of the TransactionExecutionListener");
+        });
     }
 
     @Test

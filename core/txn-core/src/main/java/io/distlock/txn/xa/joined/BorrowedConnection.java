@@ -11,6 +11,7 @@ final class BorrowedConnection {
     private final Connection connection;
     private final boolean originalAutoCommit;
     private final Namespace namespace;
+    private final SessionState state;
 
     private boolean autoCommit;
     private @Nullable Boolean originalReadOnly;
@@ -23,6 +24,7 @@ final class BorrowedConnection {
         this.originalAutoCommit = autoCommit;
         this.autoCommit = autoCommit;
         this.namespace = new Namespace(connection);
+        this.state = new SessionState(connection);
     }
 
     static BorrowedConnection of(Connection connection) throws SQLException {
@@ -40,6 +42,29 @@ final class BorrowedConnection {
 
     Namespace namespace() {
         return namespace;
+    }
+
+    SessionState state() {
+        return state;
+    }
+
+    String product() throws SQLException {
+        return connection.getMetaData().getDatabaseProductName();
+    }
+
+    boolean isPostgres() throws SQLException {
+        return product().equals("PostgreSQL");
+    }
+
+    /** Whether {@link #restore} has to send statements. */
+    boolean isSessionChanged() {
+        return namespace.wasChanged() || state.wasChanged();
+    }
+
+    /** PostgreSQL undoes changes to the session with a rollback. */
+    void mayHaveRolledBack() {
+        namespace.mayHaveRolledBack();
+        state.mayHaveRolledBack();
     }
 
     boolean originalAutoCommit() {
@@ -86,13 +111,18 @@ final class BorrowedConnection {
         }
     }
 
-    /** Requires that no transaction is open, because a change of the commit mode would commit it. */
+    /**
+     * Requires that no transaction is open, because a change of the commit mode would commit it.
+     *
+     * @throws SQLException if the connection must not return to its pool
+     */
     void restore() throws SQLException {
-        if (namespace.wasChanged()) {
+        if (isSessionChanged()) {
             setAutoCommit(true);
-            namespace.mayHaveRolledBack();
-            namespace.select(null, null);
         }
+        state.restore();
+        namespace.mayHaveRolledBack();
+        namespace.select(null, null);
         setAutoCommit(originalAutoCommit);
         setIsolation(null);
         setReadOnly(null);

@@ -14,8 +14,10 @@ import io.distlock.txn.xa.XaBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,12 +39,19 @@ final class JoinedBranch {
     /** MySQL and MariaDB reject a statement that would end an XA branch with this state. */
     private static final String NOT_IN_XA = "XAE07";
 
+    /** MySQL's ER_XA_TEMP_TABLE. */
+    private static final int TEMPORARY_TABLE_IN_XA = 4091;
+
+    /** The SQLSTATE with which MariaDB's driver reports that it has reconnected, and lost the transaction. */
+    private static final String RECONNECTED = "25S03";
+
     private final JoinedWork work;
     private final JoinedPool pool;
     private final BorrowedConnection borrowed;
     private final PlainSession session;
     private final BranchConnection connection;
     private final Set<LocalTransaction> open = new HashSet<>();
+    private final Map<SessionVariable, Optional<Object>> inheritedVariables = new LinkedHashMap<>();
 
     /** Null if the branch records the decision. */
     private @Nullable XaBranch xa;
@@ -50,7 +59,18 @@ final class JoinedBranch {
     /** Counts the statements other than plain reads that have not been undone. The thread that prepares the branch reads it. */
     private volatile int changes;
 
-    private boolean hasAttemptedWrite;
+    /** Whether the changes include more than queries that may have only read. */
+    private boolean hasCertainWork;
+
+    /** Whether a statement has run since the server was asked for writes. */
+    private boolean isUnverified;
+
+    /** Why the session may no longer be in the branch. */
+    private @Nullable SQLException lost;
+
+    private int writeCount;
+    private boolean hasRead;
+    private boolean wasRestartSkipped;
     private boolean hasOldSnapshot;
     private boolean isRolledBackByDatabase;
 
@@ -99,6 +119,7 @@ final class JoinedBranch {
         } else {
             xa = pool.open(work.transaction(), new Resource(), connection, session.detaches());
         }
+        connection.begun();
     }
 
     BorrowedConnection borrowed() {
@@ -118,18 +139,43 @@ final class JoinedBranch {
     }
 
     boolean hasWritten() {
-        return hasWork() || hasAttemptedWrite;
+        return hasWork() || writeCount > 0;
+    }
+
+    int writeCount() {
+        return writeCount;
+    }
+
+    /** What closed handles have set with SQL. */
+    Map<SessionVariable, Optional<Object>> inheritedVariables() {
+        return inheritedVariables;
+    }
+
+    /** Its isolation level, if later local transactions share the snapshot of earlier ones at that level. MySQL takes it at the first read. */
+    int snapshotIsolation() throws SQLException {
+        return hasWork()
+                        && (hasRead || session.isPostgres())
+                        && !isEnded()
+                        && !session.work().isAborted()
+                ? isolation()
+                : Connection.TRANSACTION_NONE;
     }
 
     void requireUsable() throws SQLException {
         connection.requireUsable(work, work.transaction());
+        if (lost != null) {
+            throw new SQLException(
+                    "%s can only roll back, and accepts no further statement: %s".formatted(work, lost.getMessage()),
+                    "25000",
+                    lost);
+        }
     }
 
     /** Prepares the branch for a statement in auto-commit mode. */
     void beforeAutoCommit() throws SQLException {
         requireUsable();
         if (hasOldSnapshot && isEmpty()) {
-            restart(null);
+            renew(null);
         }
     }
 
@@ -137,14 +183,15 @@ final class JoinedBranch {
     LocalTransaction beginLocal(@Nullable Integer isolation) throws SQLException {
         requireUsable();
         boolean sameIsolation = Objects.equals(isolation, borrowed.isolation());
+        if (open.isEmpty() && (!sameIsolation || (changes == 0 && (hasOldSnapshot || isUnverified)))) {
+            renew(isolation);
+        }
         Savepoint savepoint = null;
         if (!isEmpty()) {
             if (!sameIsolation && (isolation != null || isWeakerThanPool())) {
                 work.context().isolationIgnored(pool);
             }
             savepoint = borrowed.connection().setSavepoint();
-        } else if (hasOldSnapshot || !sameIsolation) {
-            restart(isolation);
         }
         LocalTransaction local = new LocalTransaction(savepoint);
         open.add(local);
@@ -155,44 +202,62 @@ final class JoinedBranch {
      * Executes a statement in the branch.
      *
      * @param local null in auto-commit mode
-     * @param localSettings the settings that the statement changes until the end of its transaction
      */
     @Nullable
-    Object execute(
-            @Nullable LocalTransaction local, SqlEffect effect, List<String> localSettings, Invocations.Call statement)
-            throws Throwable {
+    Object execute(@Nullable LocalTransaction local, StatementText text, Invocations.Call statement) throws Throwable {
         requireUsable();
+        connection.requireSameSession(work, work.transaction());
         session.work().requireOpen();
+        if (wasRestartSkipped && changes == 0 && text.configuresTransaction()) {
+            restart(true, borrowed.isolation());
+        }
+        wasRestartSkipped = false;
+        warnOfDifferences(local, text);
         boolean wasEmpty = isEmpty();
-        count(local, effect);
+        count(local, text);
         try {
-            return work.lockWaits().execute(connection.lockWait(), () -> {
+            Object result = work.lockWaits().execute(connection.lockWait(), () -> {
                 if (local != null && session.isPostgres()) {
-                    local.settings.remember(borrowed.connection(), localSettings);
+                    local.settings.remember(borrowed.connection(), text.localSettings());
                 }
                 return statement.run();
             });
+            if (local == null) {
+                work.missedWrites().committedInBranch(pool, text.writtenTables());
+            } else {
+                local.tables.addAll(text.writtenTables());
+            }
+            return result;
         } catch (SQLException e) {
-            SqlFailure failure = SqlFailure.of(e);
+            borrowed.state().interrupted();
+            SqlFailure failure = RECONNECTED.equals(e.getSQLState()) ? SqlFailure.CONNECTION : SqlFailure.of(e);
             isRolledBackByDatabase |= failure == SqlFailure.CONFLICT || failure == SqlFailure.CONNECTION;
-            if (local == null && (session.isPostgres() || failure == SqlFailure.CONFLICT)) {
+            if (failure == SqlFailure.CONNECTION && isXa()) {
+                lose("The connection of '%s' has failed", e);
+            } else if (local == null && (session.isPostgres() || failure == SqlFailure.CONFLICT)) {
                 autoCommitFailed(wasEmpty, e);
             }
-            throw NOT_IN_XA.equals(e.getSQLState()) ? explained(e) : e;
+            throw NOT_IN_XA.equals(e.getSQLState()) || (isXa() && e.getErrorCode() == TEMPORARY_TABLE_IN_XA)
+                    ? explained(e)
+                    : e;
         } finally {
             hasOldSnapshot |= local == null && !session.isPostgres();
         }
     }
 
-    /** Records an operation that changes the session or bypasses the handle. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only the thread of the transaction writes
-    void count(@Nullable LocalTransaction local, SqlEffect effect) {
-        if (effect != SqlEffect.READ) {
-            changes++;
-            hasAttemptedWrite |= effect == SqlEffect.WRITE;
-            if (local != null) {
-                local.ownChanges++;
+    /** Records an operation that bypasses the handle, and may write. */
+    void countUnknown(@Nullable LocalTransaction local) {
+        count(local, new StatementText(SqlEffect.UNKNOWN, ""));
+    }
+
+    /** Called once the application has finished, before the vote. */
+    void verifyAtEnd() {
+        try {
+            if (!isEnded() && work.transaction().rollbackCause().isEmpty()) {
+                verify();
             }
+        } catch (SQLException e) {
+            lose("The connection of '%s' has failed", e);
         }
     }
 
@@ -215,13 +280,90 @@ final class JoinedBranch {
 
     void rolledBackToSavepoint() {
         connection.lockWait().rolledBackToSavepoint();
-        borrowed.namespace().mayHaveRolledBack();
+        borrowed.mayHaveRolledBack();
     }
 
     void requireCompleted() {
         if (open.stream().anyMatch(local -> local.ownChanges > 0)) {
             doom("A connection of '%s' has changes that were neither committed nor rolled back", null);
         }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the thread of the transaction writes
+    private void count(@Nullable LocalTransaction local, StatementText text) {
+        isUnverified = true;
+        hasRead |= text.effect() != SqlEffect.WRITE;
+        if (text.effect() != SqlEffect.READ) {
+            hasCertainWork = (hasCertainWork && hasWork()) || !text.isPlainQuery();
+            changes++;
+            writeCount += text.effect() == SqlEffect.WRITE ? 1 : 0;
+            if (local != null) {
+                local.ownChanges++;
+            }
+        }
+    }
+
+    private void warnOfDifferences(@Nullable LocalTransaction local, StatementText text) throws SQLException {
+        work.missedWrites().check(pool, this, text);
+        for (LocalTransaction other : open) {
+            if (!other.equals(local) && !Collections.disjoint(other.tables, text.readTables())) {
+                work.context()
+                        .warn(
+                                "reads on a second connection of '%s', which sees the uncommitted changes of the first."
+                                        .formatted(pool.participant().name()),
+                                "To read only committed rows, use propagation REQUIRES_NEW.");
+            }
+        }
+        if (writeCount > 0 && text.releasesSessionLock()) {
+            work.context()
+                    .warn(
+                            "releases a database lock before its changes commit, so the next holder can overwrite them.",
+                            "Use @DistributedLock, which is held until the outcome, or a row lock.");
+        }
+        if (session.isPostgres() && SqlEffect.isCommittingScript(text.sql())) {
+            work.context()
+                    .warn(
+                            "runs a script that contains COMMIT, so a rollback does not undo its changes.",
+                            "Remove BEGIN and COMMIT from it, or run it with propagation REQUIRES_NEW.");
+        }
+    }
+
+    /** Corrects what the SQL suggests: a query can write through a view or a large object, and an unknown function may only read. */
+    private void verify() throws SQLException {
+        if (isUnverified && !(hasWork() && hasCertainWork)) {
+            isUnverified = false;
+            session.work().hasWritten().ifPresent(hasWritten -> {
+                changes = hasWritten ? Math.max(changes, 1) : 0;
+                hasCertainWork = hasWritten;
+            });
+        }
+    }
+
+    /** Gives the next statement a new snapshot and an isolation level, unless the branch has work. */
+    private void renew(@Nullable Integer isolation) throws SQLException {
+        verify();
+        if (hasWork()) {
+            return;
+        }
+        // Each statement has a new snapshot at this level, so the question above replaces the round trip of a restart.
+        if (session.isPostgres()
+                && canCommit()
+                && Objects.equals(isolation, borrowed.isolation())
+                && isolation() <= Connection.TRANSACTION_READ_COMMITTED) {
+            wasRestartSkipped = true;
+            hasOldSnapshot = false;
+        } else {
+            restart(canCommit(), isolation);
+        }
+    }
+
+    private int isolation() throws SQLException {
+        Integer level = borrowed.isolation();
+        return level != null ? level : pool.defaultIsolation(borrowed.connection());
+    }
+
+    private boolean canCommit() {
+        return !isRolledBackByDatabase && !session.work().isAborted();
     }
 
     /** The error has undone the whole branch, and not only its statement. */
@@ -239,7 +381,8 @@ final class JoinedBranch {
     private SQLException explained(SQLException rejection) {
         return new SQLException(
                 ("The database rejects this statement in %s. The usual cause is that it would commit, as DDL, TRUNCATE and"
-                                + " procedures with their own transaction do. Run it with REQUIRES_NEW, or outside the call: %s")
+                                + " procedures with their own transaction do, or that it uses a temporary table."
+                                + " Run it with REQUIRES_NEW, or outside the call: %s")
                         .formatted(work, rejection.getMessage()),
                 rejection.getSQLState(),
                 rejection.getErrorCode(),
@@ -258,40 +401,65 @@ final class JoinedBranch {
     private void undoAll() {
         warnIfCommittedEarly();
         try {
-            restart(null);
+            restart(false, null);
         } catch (SQLException e) {
-            doom("The work in '%s' cannot be rolled back separately", e);
+            log.debug("The branch of {} cannot be restarted, so the transaction rolls back", work, e);
         }
     }
 
-    private void restart(@Nullable Integer isolation) throws SQLException {
-        requireUsable();
-        if (xa != null) {
-            try {
-                xa.restart(() -> borrowed.setIsolation(isolation));
-            } catch (XAException e) {
-                throw new SQLException("The branch of %s cannot be restarted".formatted(work), "25000", e);
+    /** @param commit true for a branch that only seems empty, so that an unrecognized write is not lost */
+    private void restart(boolean commit, @Nullable Integer isolation) throws SQLException {
+        try {
+            requireUsable();
+            if (xa != null) {
+                xa.restart(commit, () -> borrowed.setIsolation(isolation));
+            } else {
+                restartLocal(commit, isolation);
             }
-        } else {
-            session.work().end();
-            borrowed.connection().rollback();
-            borrowed.setIsolation(isolation);
-            session.work().begin();
+            connection.begun();
+        } catch (SQLException | XAException e) {
+            SQLException failure = e instanceof SQLException sql
+                    ? sql
+                    : new SQLException("The branch of %s cannot be restarted".formatted(work), "25000", e);
+            lose("The work in '%s' cannot be ended separately", failure);
+            throw failure;
         }
         rolledBackToSavepoint();
         changes = 0;
+        isUnverified = false;
+        hasRead = false;
         hasOldSnapshot = false;
         isRolledBackByDatabase = false;
     }
 
+    private void restartLocal(boolean commit, @Nullable Integer isolation) throws SQLException {
+        session.work().end();
+        if (commit) {
+            borrowed.connection().commit();
+        } else {
+            borrowed.connection().rollback();
+        }
+        borrowed.setIsolation(isolation);
+        session.work().begin();
+    }
+
     /** The resources of PostgreSQL and H2 change the commit mode without the pool noticing. */
     private void restore() throws SQLException {
-        if (borrowed.namespace().wasChanged()) {
+        if (borrowed.isSessionChanged()) {
             session.physical().setAutoCommit(true);
         }
         borrowed.restore();
         if (session.physical().getAutoCommit() != borrowed.originalAutoCommit()) {
             session.physical().setAutoCommit(borrowed.originalAutoCommit());
+        }
+    }
+
+    /** A session that has left its branch would commit each further statement at once. */
+    private void lose(String problem, SQLException cause) {
+        if (lost == null) {
+            lost = cause;
+            borrowed.state().interrupted();
+            doom(problem, cause);
         }
     }
 
@@ -310,6 +478,7 @@ final class JoinedBranch {
         private final @Nullable Savepoint savepoint;
         private final int changesBefore = changes;
         private final LocalSettings settings = new LocalSettings();
+        private final Set<String> tables = new HashSet<>();
 
         private int ownChanges;
 
@@ -320,6 +489,7 @@ final class JoinedBranch {
         void commit() throws SQLException {
             open.remove(this);
             hasOldSnapshot = true;
+            work.missedWrites().committedInBranch(pool, tables);
             try {
                 requireUsable();
                 settings.restore(borrowed.connection());
@@ -357,7 +527,7 @@ final class JoinedBranch {
                 rolledBackToSavepoint();
                 changes = changesBefore;
             } catch (SQLException e) {
-                doom("A local transaction of '%s' cannot be rolled back separately", e);
+                lose("A local transaction of '%s' cannot be rolled back separately", e);
             }
         }
     }
@@ -374,7 +544,11 @@ final class JoinedBranch {
             if (hasWork()) {
                 return super.prepare(xid);
             }
-            rollback(xid);
+            if (canCommit()) {
+                commit(xid, true); // an unrecognized write must not be lost
+            } else {
+                rollback(xid);
+            }
             return XA_RDONLY;
         }
     }

@@ -12,12 +12,13 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection as the application sees it inside a distributed transaction. Independent work, and reads that precede the pool's branch, run
@@ -26,6 +27,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinedHandle implements InvocationHandler {
 
+    /** What decides where the next statement runs. */
+    enum Role {
+        /** The transactions of the thread. */
+        BY_CONTEXT,
+        /** It always joins. */
+        BRANCH,
+        /** It is independent, because the calling code relies on that. */
+        ISOLATED
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(JoinedHandle.class);
+
     private static final String READ_ONLY_TRANSACTION = "25006";
 
     /** That driver rejects the write itself, and Spring translates its state to another exception. */
@@ -33,7 +46,8 @@ final class JoinedHandle implements InvocationHandler {
 
     private final JoinedWork work;
     private final JoinedPool pool;
-    private final BooleanSupplier isJoining;
+    private final HandleSession session;
+    private final Supplier<Role> role;
 
     /** The setters other than those below, which are repeated when the handle moves to another connection. */
     private final Map<Method, @Nullable Object[]> settings = new LinkedHashMap<>();
@@ -53,20 +67,25 @@ final class JoinedHandle implements InvocationHandler {
     private boolean hasIndependentWork;
     private @Nullable ConnectionLockWait ownLockWait;
     private JoinedBranch.@Nullable LocalTransaction local;
+    private boolean hasJoined;
+    private boolean hasLocalWrites;
     private boolean commitsAtClose;
     private boolean closed;
 
-    private JoinedHandle(JoinedWork work, JoinedPool pool, BooleanSupplier isJoining) {
+    private JoinedHandle(JoinedWork work, JoinedPool pool, HandleSession session, Supplier<Role> role) {
         this.work = work;
         this.pool = pool;
-        this.isJoining = () -> isInJoinedTransaction || isJoining.getAsBoolean();
+        this.session = session;
+        this.role = role;
     }
 
-    static Connection open(JoinedWork work, JoinedPool pool, BooleanSupplier isJoining) throws SQLException {
-        JoinedHandle handle = new JoinedHandle(work, pool, isJoining);
+    static Connection open(JoinedWork work, JoinedPool pool, HandleSession session, Supplier<Role> role)
+            throws SQLException {
+        JoinedHandle handle = new JoinedHandle(work, pool, session, role);
         handle.autoCommit = handle.current().originalAutoCommit();
         handle.isInJoinedTransaction = work.context().isBeginningJoined();
         handle.commitsAtClose = work.context().leavesCommitsToTransaction();
+        work.handles().add(handle);
         return (Connection) Proxy.newProxyInstance(
                 JoinedHandle.class.getClassLoader(),
                 new Class<?>[] {Connection.class, JoinedWork.Handle.class},
@@ -130,6 +149,7 @@ final class JoinedHandle implements InvocationHandler {
                 if (first != null) {
                     return savepoint(method, arguments);
                 }
+                commitsAtClose = false;
                 end(false);
             }
             case "getWarnings", "clearWarnings" -> {
@@ -147,19 +167,21 @@ final class JoinedHandle implements InvocationHandler {
 
     /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(JoinedStatement statement, SqlEffect effect, List<String> localSettings, Invocations.Call execution)
-            throws Throwable {
+    Object execute(JoinedStatement statement, StatementText text, Invocations.Call execution) throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
-        if (isJoining.getAsBoolean()) {
+        SqlEffect effect = text.effect();
+        if (isJoining()) {
             work.checkUse(pool);
-        } else if (local == null) {
+        } else if (local == null && role.get() != Role.ISOLATED) {
             beforeIndependent(effect);
         }
         if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
-            beginOnOwn();
-            return hasOwnTransaction && !isJoining.getAsBoolean() ? executeBesideBranch(execution) : execution.run();
+            BorrowedConnection connection = beginOnOwn();
+            work.missedWrites().check(pool, null, text);
+            Invocations.Call tracked = () -> session.execute(connection, text, autoCommit, execution);
+            return isJoining() ? tracked.run() : executeBesideBranch(statement, text, tracked);
         }
         JoinedBranch branch = beginOnBranch(effect);
         if (!statement.moveTo(branch.borrowed())) {
@@ -167,7 +189,36 @@ final class JoinedHandle implements InvocationHandler {
                     "This statement was created before %s first wrote to its database. Create it again".formatted(work),
                     "25000");
         }
-        return branch.execute(local, effect, localSettings, execution);
+        boolean writes = effect == SqlEffect.WRITE || !text.writtenTables().isEmpty();
+        if (writes && autoCommit) {
+            warnIfInsideOtherTransaction();
+        }
+        hasLocalWrites |= writes && !autoCommit;
+        return branch.execute(local, text, () -> session.execute(branch.borrowed(), text, autoCommit, execution));
+    }
+
+    private boolean isJoining() {
+        return isInJoinedTransaction
+                || switch (role.get()) {
+                    case BY_CONTEXT -> work.context().isJoining();
+                    case BRANCH -> true;
+                    case ISOLATED -> false;
+                };
+    }
+
+    /** Code that commits on a second connection usually does so to outlast a rollback of the first. */
+    private void warnIfInsideOtherTransaction() {
+        for (JoinedHandle other : work.handles()) {
+            if (!other.equals(this)
+                    && other.pool.equals(pool)
+                    && (other.isInJoinedTransaction || other.hasLocalWrites)) {
+                work.context()
+                        .warn(
+                                "commits on a second connection of '%s' inside a local transaction. That work joins too, so a rollback undoes it."
+                                        .formatted(pool.participant().name()),
+                                "If it must remain, such as the allocation of IDs, run it with propagation REQUIRES_NEW.");
+            }
+        }
     }
 
     private void beforeIndependent(SqlEffect effect) {
@@ -178,13 +229,49 @@ final class JoinedHandle implements InvocationHandler {
         hasIndependentWork |= mayWrite && !autoCommit;
     }
 
-    /** An independent transaction would wait in vain for a row that the branch has locked. */
-    private @Nullable Object executeBesideBranch(Invocations.Call statement) throws Throwable {
+    /** Independent work would wait in vain for a row that the branch has locked. */
+    private @Nullable Object executeBesideBranch(
+            JoinedStatement statement, StatementText text, Invocations.Call execution) throws Throwable {
         if (work.branchOf(pool)
                 .filter(branch -> branch.hasWork() && !branch.isEnded())
                 .isEmpty()) {
-            return statement.run();
+            return execution.run();
         }
+        work.missedWrites().writtenIndependently(pool, text.writtenTables());
+        if (hasOwnTransaction) {
+            return executeWithLockWait(execution);
+        }
+        if (text.effect() == SqlEffect.READ) {
+            return execution.run();
+        }
+        if (!own().isPostgres()) {
+            return executeWithLockWait(execution);
+        }
+        boolean fitsTransaction = text.isDml() && (text.effect() == SqlEffect.WRITE || !statement.mayStream());
+        return fitsTransaction ? executeInOwnTransaction(execution) : execution.run();
+    }
+
+    /** PostgreSQL's limit lasts for a transaction. A session setting would reach other clients of a pooler. */
+    private @Nullable Object executeInOwnTransaction(Invocations.Call execution) throws Throwable {
+        own().setAutoCommit(false);
+        hasOwnTransaction = true;
+        Object result;
+        try {
+            result = executeWithLockWait(execution);
+        } catch (Throwable failure) {
+            try {
+                endOwn(false);
+            } catch (SQLException e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+        endOwn(true);
+        own().setAutoCommit(true);
+        return result;
+    }
+
+    private @Nullable Object executeWithLockWait(Invocations.Call statement) throws Throwable {
         if (ownLockWait == null) {
             ownLockWait = new ConnectionLockWait(own().connection());
         }
@@ -201,7 +288,9 @@ final class JoinedHandle implements InvocationHandler {
 
     private Object createStatement(Connection proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
-        work.context().beforeStatement();
+        if (role.get() != Role.ISOLATED) {
+            work.context().beforeStatement();
+        }
         SqlEffect effect = SqlEffect.ofCreation(method, arguments);
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
@@ -220,7 +309,7 @@ final class JoinedHandle implements InvocationHandler {
         if (local != null) {
             return true;
         }
-        if (!isJoining.getAsBoolean()) {
+        if (!isJoining()) {
             return false;
         }
         if (autoCommit) {
@@ -237,6 +326,7 @@ final class JoinedHandle implements InvocationHandler {
             connection.setAutoCommit(autoCommit);
             hasOwnTransaction = !autoCommit;
         }
+        session.enter(connection);
         return connection;
     }
 
@@ -249,7 +339,10 @@ final class JoinedHandle implements InvocationHandler {
         JoinedBranch branch = work.branchOf(pool).orElse(null);
         if (branch == null) {
             BorrowedConnection connection = hasOwnTransaction ? BorrowedConnection.of(pool.getConnection()) : own();
-            own = hasOwnTransaction ? own : null;
+            if (!hasOwnTransaction) {
+                restoreLockWait();
+                own = null;
+            }
             branch = work.begin(pool, connection, autoCommit ? null : isolation);
         }
         if (autoCommit) {
@@ -258,15 +351,14 @@ final class JoinedHandle implements InvocationHandler {
             local = branch.beginLocal(isolation);
         }
         branch.requireUsable();
-        configure(branch.borrowed());
+        hasJoined = true;
+        session.enter(configure(branch.borrowed()));
         return branch;
     }
 
     /** The branch, if it exists and this handle's next statement belongs there. */
     private Optional<JoinedBranch> activeBranch() {
-        return local != null || (!hasOwnTransaction && isJoining.getAsBoolean())
-                ? work.branchOf(pool)
-                : Optional.empty();
+        return local != null || (!hasOwnTransaction && isJoining()) ? work.branchOf(pool) : Optional.empty();
     }
 
     private BorrowedConnection current() throws SQLException {
@@ -294,7 +386,7 @@ final class JoinedHandle implements InvocationHandler {
         BorrowedConnection target = begin(SqlEffect.UNKNOWN);
         JoinedBranch branch = activeBranch().orElse(null);
         if (branch != null) {
-            branch.count(local, SqlEffect.UNKNOWN);
+            branch.countUnknown(local);
             if (arguments != null && arguments[0] instanceof Class<?> type && Connection.class.isAssignableFrom(type)) {
                 branch.exposeConnection();
             }
@@ -306,9 +398,13 @@ final class JoinedHandle implements InvocationHandler {
         if (autoCommit) {
             throw new SQLException("Savepoints require a transaction, but auto-commit is enabled", "25P01");
         }
-        Object result = Invocations.forward(begin(SqlEffect.READ).connection(), method, arguments);
-        if (method.getName().equals("rollback")) {
+        BorrowedConnection connection = begin(SqlEffect.READ);
+        Object result = Invocations.forward(connection.connection(), method, arguments);
+        if (result != null) {
+            session.savepointSet(result);
+        } else if (method.getName().equals("rollback") && arguments != null) {
             activeBranch().ifPresent(JoinedBranch::rolledBackToSavepoint);
+            session.rolledBackTo(Objects.requireNonNull(arguments[0]), connection);
         }
         return result;
     }
@@ -323,6 +419,7 @@ final class JoinedHandle implements InvocationHandler {
     }
 
     private void select(@Nullable String newCatalog, @Nullable String newSchema) throws SQLException {
+        session.leaveNamespace(current());
         current().namespace().select(newCatalog, newSchema);
         catalog = newCatalog;
         schema = newSchema;
@@ -350,9 +447,10 @@ final class JoinedHandle implements InvocationHandler {
 
     /** A lazy proxy obtains the handle after its transaction began, so only the commit shows where its work belonged. */
     private void commit() throws SQLException {
-        if (hasIndependentWork && isJoining.getAsBoolean()) {
+        if (hasIndependentWork && isJoining()) {
             work.context().independentWorkCommits(pool);
         }
+        commitsAtClose = false;
         end(true);
     }
 
@@ -361,6 +459,11 @@ final class JoinedHandle implements InvocationHandler {
             throw new SQLException(
                     "Cannot %s when auto-commit is enabled".formatted(commit ? "commit" : "roll back"), "25P01");
         }
+        if (commit && hasLocalWrites) {
+            warnIfInsideOtherTransaction();
+        }
+        hasLocalWrites = false;
+        session.transactionEnded(commit);
         JoinedBranch.LocalTransaction ending = local;
         local = null;
         isInJoinedTransaction = false;
@@ -380,17 +483,21 @@ final class JoinedHandle implements InvocationHandler {
         if (hasOwnTransaction) {
             hasOwnTransaction = false;
             Connection connection = own().connection();
-            ConnectionLockWait limited = ownLockWait;
-            ownLockWait = null;
-            if (limited != null) {
-                limited.restore();
-            }
+            restoreLockWait();
             if (commit) {
                 connection.commit();
             } else {
                 connection.rollback();
-                own().namespace().mayHaveRolledBack();
+                own().mayHaveRolledBack();
             }
+        }
+    }
+
+    private void restoreLockWait() throws SQLException {
+        ConnectionLockWait limited = ownLockWait;
+        ownLockWait = null;
+        if (limited != null) {
+            limited.restore();
         }
     }
 
@@ -400,21 +507,41 @@ final class JoinedHandle implements InvocationHandler {
             return;
         }
         closed = true;
+        work.handles().remove(this);
+        if (commitsAtClose && hasLocalWrites) {
+            work.context().closedWithoutCommit(pool);
+        }
         BorrowedConnection borrowed = own;
         try (Connection unused = borrowed == null ? null : borrowed.connection()) {
             if (!autoCommit) {
                 end(commitsAtClose);
             }
-            if (borrowed != null) {
-                borrowed.restore();
+            session.close();
+            if (hasJoined) {
+                work.branchOf(pool).ifPresent(branch -> session.copyTo(branch.inheritedVariables()));
             }
+            if (borrowed != null) {
+                restoreOrDiscard(borrowed);
+            }
+        }
+    }
+
+    private void restoreOrDiscard(BorrowedConnection borrowed) throws SQLException {
+        if (!hasJoined && !session.hasInherited()) {
+            borrowed.state().keep();
+        }
+        try {
+            restoreLockWait();
+            borrowed.restore();
+        } catch (SQLException e) {
+            log.debug("A connection cannot be restored to its original state and is discarded", e);
+            pool.sessionOf(borrowed.connection()).discard(borrowed.connection());
         }
     }
 
     /** H2 treats the read-only mode as a hint. So does MariaDB's driver, depending on its version and {@code readOnlyPropagatesToServer}. */
     private boolean enforcesReadOnly() throws SQLException {
-        return hasMySqlDriver()
-                || current().connection().getMetaData().getDatabaseProductName().equals("PostgreSQL");
+        return hasMySqlDriver() || current().isPostgres();
     }
 
     private boolean hasMySqlDriver() throws SQLException {

@@ -9,13 +9,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each execution of a statement, with its effect, to the handle that created it. Confined to one thread, apart from {@code cancel}. */
@@ -82,6 +83,11 @@ final class JoinedStatement implements InvocationHandler {
         return method.getReturnType() == ResultSet.class ? JoinedChild.wrap(ResultSet.class, result, proxy) : result;
     }
 
+    /** Whether the driver may fetch its rows after the execution has returned. */
+    boolean mayStream() throws SQLException {
+        return statement.getFetchSize() != 0;
+    }
+
     boolean isOn(@Nullable BorrowedConnection other) {
         return connection.equals(other);
     }
@@ -111,11 +117,7 @@ final class JoinedStatement implements InvocationHandler {
         boolean isBatch = call.method.getName().endsWith("Batch");
         SqlEffect effect = created.and(isBatch ? batch : SqlEffect.ofArguments(call.arguments));
         try {
-            return owner.execute(
-                    this,
-                    effect,
-                    effect == SqlEffect.UNKNOWN ? localSettings(call) : List.of(),
-                    () -> call.on(statement));
+            return owner.execute(this, new StatementText(effect, sqlOf(call, isBatch)), () -> call.on(statement));
         } finally {
             if (isBatch) {
                 batched.clear();
@@ -123,12 +125,11 @@ final class JoinedStatement implements InvocationHandler {
         }
     }
 
-    private List<String> localSettings(Call execution) {
-        return Stream.concat(Stream.of(creation, execution), batched.stream())
-                .flatMap(call -> call.arguments != null && call.arguments[0] instanceof String sql
-                        ? LocalSettings.namesIn(sql).stream()
-                        : Stream.empty())
-                .toList();
+    private String sqlOf(Call execution, boolean isBatch) {
+        if (isBatch && !batched.isEmpty()) {
+            return batched.stream().map(Call::sql).collect(Collectors.joining("\n;"));
+        }
+        return execution.arguments == null ? creation.sql() : execution.sql();
     }
 
     private @Nullable Object forward(Call call) throws Throwable {
@@ -177,6 +178,10 @@ final class JoinedStatement implements InvocationHandler {
         Call(Method method, @Nullable Object @Nullable [] arguments) {
             this.method = method;
             this.arguments = arguments;
+        }
+
+        String sql() {
+            return arguments != null && arguments[0] instanceof String sql ? sql : "";
         }
 
         /** Only the setters of parameters take more than a value. */

@@ -9,10 +9,12 @@ import io.distlock.txn.xa.LockWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,19 @@ public final class JoinedWork {
 
         /** A local transaction cannot get its isolation level, because the branch already has work. May throw. */
         void isolationIgnored(JoinedPool pool);
+
+        /** Whether the calling code, such as an ID generator, relies on its own commit without declaring an independent transaction. */
+        boolean isCalledByIsolatedWork();
+
+        /** A handle with writes is closed without a commit, and {@linkplain #leavesCommitsToTransaction keeps them}. */
+        void closedWithoutCommit(JoinedPool pool);
+
+        /**
+         * Logs once that code can behave differently than it does alone.
+         *
+         * @param problem continues a sentence whose subject is the transaction
+         */
+        void warn(String problem, String remedy);
     }
 
     /** Identifies a handle through {@link Connection#isWrapperFor}. */
@@ -66,6 +81,8 @@ public final class JoinedWork {
     private final Context context;
     private final LockWaits lockWaits;
     private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
+    private final Set<JoinedHandle> handles = new HashSet<>();
+    private final MissedWrites missedWrites;
     private int withdrawableBranches;
     private boolean isCommitting;
 
@@ -73,6 +90,7 @@ public final class JoinedWork {
         this.transaction = transaction;
         this.context = context;
         this.lockWaits = new LockWaits(transaction);
+        this.missedWrites = new MissedWrites(context);
     }
 
     public LockWaits lockWaits() {
@@ -81,12 +99,26 @@ public final class JoinedWork {
 
     /** Returns a handle. Borrows a connection, unless the handle can use that of the branch. */
     public Connection getConnection(JoinedPool pool) throws SQLException {
-        return JoinedHandle.open(this, pool, context::isJoining);
+        boolean joins = context.isJoining();
+        boolean isIsolated = joins && context.isCalledByIsolatedWork();
+        Map<SessionVariable, Optional<Object>> inherited = branchOf(pool)
+                .filter(any -> joins)
+                .map(JoinedBranch::inheritedVariables)
+                .orElse(Map.of());
+        // Spring can pass such a handle on to other code, so each use is checked again.
+        return JoinedHandle.open(
+                this,
+                pool,
+                new HandleSession(context, inherited),
+                () -> isIsolated && context.isCalledByIsolatedWork()
+                        ? JoinedHandle.Role.ISOLATED
+                        : JoinedHandle.Role.BY_CONTEXT);
     }
 
     /** Returns a handle whose statements join the branch, whatever the context says. */
     public Connection getBranchConnection(JoinedPool pool) throws SQLException {
-        Connection handle = JoinedHandle.open(this, pool, () -> true);
+        Connection handle =
+                JoinedHandle.open(this, pool, new HandleSession(context, Map.of()), () -> JoinedHandle.Role.BRANCH);
         handle.setAutoCommit(true);
         return handle;
     }
@@ -101,6 +133,25 @@ public final class JoinedWork {
     /** Whether a branch holds work, or has run a write that was undone. */
     public boolean hasWritten() {
         return branches.values().stream().anyMatch(JoinedBranch::hasWritten);
+    }
+
+    /** Counts the statements that have certainly written. It only grows. */
+    public int writeCount() {
+        return branches.values().stream().mapToInt(JoinedBranch::writeCount).sum();
+    }
+
+    /** The application has finished. Asks the servers about XA branches whose SQL does not prove whether they have written. */
+    public void verifyWrites() {
+        branches.values().stream().filter(JoinedBranch::isXa).forEach(JoinedBranch::verifyAtEnd);
+    }
+
+    /** The highest isolation level among the branches that cannot take a new snapshot, as a JDBC constant. */
+    public int snapshotIsolation() throws SQLException {
+        int highest = Connection.TRANSACTION_NONE;
+        for (JoinedBranch branch : branches.values()) {
+            highest = Math.max(highest, branch.snapshotIsolation());
+        }
+        return highest;
     }
 
     /** Counts the transaction's branches that may still commit, apart from those of these pools. */
@@ -123,10 +174,12 @@ public final class JoinedWork {
     public void beforeCompletion() {
         isCommitting = true;
         branches.values().forEach(JoinedBranch::requireCompleted);
+        verifyWrites();
     }
 
     /** Called last before the transaction ends. Warns of committed work that a rollback cannot undo; a commit fails for such work. */
     public void ending() {
+        missedWrites.clear();
         if (!isCommitting || transaction.rollbackCause().isPresent()) {
             branches.values().forEach(JoinedBranch::warnIfCommittedEarly);
         }
@@ -138,6 +191,15 @@ public final class JoinedWork {
 
     Context context() {
         return context;
+    }
+
+    MissedWrites missedWrites() {
+        return missedWrites;
+    }
+
+    /** The open handles. */
+    Set<JoinedHandle> handles() {
+        return handles;
     }
 
     /** Reports a statement that would miss the writes of another call. */

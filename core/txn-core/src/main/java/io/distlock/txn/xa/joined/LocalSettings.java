@@ -70,7 +70,11 @@ final class LocalSettings {
     }
 
     private static String nameOf(MatchResult change) {
-        String written = change.group(1) != null ? change.group(1) : change.group(2);
+        return canonical(change.group(1) != null ? change.group(1) : change.group(2));
+    }
+
+    /** The name by which {@code current_setting} knows a setting. */
+    static String canonical(String written) {
         String name = written.toLowerCase(Locale.ROOT).replaceAll("\\s+", "_");
         return switch (name) {
             case "time_zone" -> "timezone";

@@ -1,0 +1,101 @@
+package io.distlock.txn.xa.joined;
+
+import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.joined.SessionVariable.Kind;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a statement leaves in its session after its transaction has ended.
+ *
+ * @param isOpaque whether it also leaves state that cannot be copied, such as a lock or a temporary table
+ */
+record SessionChange(List<SessionVariable> variables, boolean isOpaque) {
+
+    static final SessionChange NONE = new SessionChange(List.of(), false);
+
+    private static final SessionChange OPAQUE = new SessionChange(List.of(), true);
+
+    private static final Pattern OPAQUE_STATEMENT = Pattern.compile(
+            "(?:^|;)\\s*+(?:create\\s++(?:local\\s++)?temp(?:orary)?\\b(?![^;]*on\\s++commit\\s++drop)|(?:prepare|listen|discard)\\b)");
+    private static final Pattern SESSION_LOCK =
+            Pattern.compile("\\b(?:pg_(?:try_)?advisory_lock\\w*+|get_lock)\\s*+\\(");
+    private static final Pattern SETTING = Pattern.compile(
+            "(?:^|;)\\s*+(set|reset|use)\\b\\s*+(?!(?:transaction|constraints|global|persist|statement)\\b)([^;]*+)");
+    private static final Pattern POSTGRES_NAME =
+            Pattern.compile("(?:session\\s++)?\"?(time\\s++zone|[\\w.]++)(?!\"\\.)");
+    private static final Pattern SET_CONFIG = Pattern.compile(
+            "\\bset_config\\s*+\\((?!(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+true\\s*+\\))\\s*+(?:'([\\w.]++)'\\s*+,)?",
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern MYSQL_ASSIGNMENT =
+            Pattern.compile("(?:^|,)\\s*+(?:(?:session|local)\\s++|@@(?:session\\.|local\\.)?|(@))?([\\w.]++)\\s*+:?=");
+
+    /** Keywords, values that the server changes by itself, and settings that the driver or the branch manages. */
+    private static final Pattern NOT_COPYABLE = Pattern.compile(
+            "all|authorization|characteristics|names|seed|xml|autocommit|sql_log_bin|timestamp|(?:last_)?insert_id"
+                    + "|lock_timeout|innodb_lock_wait_timeout|(?:transaction_|tx_|global\\.).*");
+
+    /** A quick test that spares ordinary statements the other patterns. */
+    static boolean isPossible(StatementText text) {
+        return text.effect() == SqlEffect.UNKNOWN || (text.effect() == SqlEffect.WRITE && !text.isDml());
+    }
+
+    /** @param product the database's name according to its driver */
+    static SessionChange of(StatementText text, String product) {
+        SessionChange change = OPAQUE_STATEMENT.matcher(text.code()).find()
+                        || SESSION_LOCK.matcher(text.code()).find()
+                ? OPAQUE
+                : NONE;
+        if (text.effect() == SqlEffect.WRITE) {
+            return change; // the SET statements in the definition of a routine do not run
+        }
+        for (Matcher setting = SETTING.matcher(text.code()); setting.find(); ) {
+            change = change.and(
+                    switch (product) {
+                        case "PostgreSQL" -> ofPostgres(setting.group(2));
+                        case "MySQL", "MariaDB" ->
+                            setting.group(1).equals("use")
+                                    ? ofVariable(Kind.MYSQL_DATABASE, "database")
+                                    : ofMySql(setting.group(2));
+                        default -> OPAQUE;
+                    });
+        }
+        for (Matcher call = SET_CONFIG.matcher(text.sql()); product.equals("PostgreSQL") && call.find(); ) {
+            change = change.and(
+                    call.group(1) == null ? OPAQUE : ofVariable(Kind.POSTGRES, LocalSettings.canonical(call.group(1))));
+        }
+        return change;
+    }
+
+    private static SessionChange ofPostgres(String assignment) {
+        Matcher name = POSTGRES_NAME.matcher(assignment);
+        if (!name.lookingAt()) {
+            return OPAQUE;
+        }
+        return name.group(1).equals("local") ? NONE : ofVariable(Kind.POSTGRES, LocalSettings.canonical(name.group(1)));
+    }
+
+    private static SessionChange ofMySql(String assignments) {
+        return MYSQL_ASSIGNMENT
+                .matcher(assignments)
+                .results()
+                .map(one -> ofVariable(one.group(1) == null ? Kind.MYSQL_SYSTEM : Kind.MYSQL_USER, one.group(2)))
+                .reduce(MYSQL_ASSIGNMENT.matcher(assignments).lookingAt() ? NONE : OPAQUE, SessionChange::and);
+    }
+
+    private static SessionChange ofVariable(Kind kind, String name) {
+        return kind != Kind.MYSQL_USER && NOT_COPYABLE.matcher(name).matches()
+                ? OPAQUE
+                : new SessionChange(List.of(new SessionVariable(kind, name)), false);
+    }
+
+    private SessionChange and(SessionChange other) {
+        return new SessionChange(
+                Stream.concat(variables.stream(), other.variables.stream())
+                        .distinct()
+                        .toList(),
+                isOpaque || other.isOpaque);
+    }
+}

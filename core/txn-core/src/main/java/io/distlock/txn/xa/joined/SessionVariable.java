@@ -1,0 +1,73 @@
+package io.distlock.txn.xa.joined;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+
+/**
+ * A part of a database session that can be read and set again on another connection.
+ *
+ * @param name consists of word characters and dots
+ */
+record SessionVariable(Kind kind, String name) {
+
+    enum Kind {
+        POSTGRES,
+        MYSQL_SYSTEM,
+        MYSQL_USER,
+        MYSQL_DATABASE
+    }
+
+    /** Whether {@code setSchema} or {@code setCatalog} changes it too. */
+    boolean isNamespace() {
+        return kind == Kind.MYSQL_DATABASE || (kind == Kind.POSTGRES && name.equals("search_path"));
+    }
+
+    /** Whether a rollback undoes its change. */
+    boolean isTransactional() {
+        return kind == Kind.POSTGRES;
+    }
+
+    Optional<Object> read(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT " + expression())) {
+            row.next();
+            return Optional.ofNullable(row.getObject(1));
+        }
+    }
+
+    void write(Connection connection, Optional<Object> value) throws SQLException {
+        if (kind == Kind.MYSQL_DATABASE) {
+            Object database = value.orElseThrow(() -> new SQLException("No database selected", "3D000"));
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("USE `" + database.toString().replace("`", "``") + "`");
+            }
+            return;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(
+                kind == Kind.POSTGRES
+                        ? "SELECT set_config('" + name + "', ?, false)"
+                        : "SET " + expression() + " = ?")) {
+            // Connector/J would send an unsigned number as a string, which a numeric variable rejects.
+            statement.setObject(
+                    1,
+                    value.map(one -> one instanceof BigInteger number ? new BigDecimal(number) : one)
+                            .orElse(null));
+            statement.execute();
+        }
+    }
+
+    private String expression() {
+        return switch (kind) {
+            case POSTGRES -> "current_setting('" + name + "', true)";
+            case MYSQL_SYSTEM -> "@@SESSION." + name;
+            case MYSQL_USER -> "@" + name;
+            case MYSQL_DATABASE -> "DATABASE()";
+        };
+    }
+}

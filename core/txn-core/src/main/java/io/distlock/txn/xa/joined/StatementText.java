@@ -1,0 +1,88 @@
+package io.distlock.txn.xa.joined;
+
+import io.distlock.txn.xa.SqlEffect;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL of one execution, and what patterns reveal about it. Confined to one thread. */
+final class StatementText {
+
+    private static final Pattern NOT_CODE = Pattern.compile("'[^']*+'|/\\*.*?(?:\\*/|\\z)|--[^\\n]*+", Pattern.DOTALL);
+    private static final String TABLE = "\\s++(?:[\\w\"`]++\\.)?[\"`]?(?!distlock_)(\\w++)";
+    private static final String UPDATE = "(?<!for |key |do )update";
+    private static final Pattern WRITTEN =
+            Pattern.compile("\\b(?:into|delete[\\s\\w]{1,30}?from|" + UPDATE + ")" + TABLE);
+    private static final Pattern READ = Pattern.compile("\\b(?:from|join|" + UPDATE + ")" + TABLE);
+    private static final Pattern DML = Pattern.compile("[\\s(]*+(?:select|with|insert|update|delete|merge)\\b");
+    private static final Pattern QUERY = Pattern.compile("[\\s(]*+(?:select|with)\\b[^;]*+[;\\s]*+");
+    private static final Pattern NEEDS_TRANSACTION = Pattern.compile("advisory|notify|set_config|\\bfor\\s");
+    private static final Pattern UNLOCK = Pattern.compile("\\b(?:pg_advisory_unlock\\w*+|release_lock)\\s*+\\(");
+
+    private static final Pattern SET_TRANSACTION = Pattern.compile("\\s*+set\\s++transaction\\b");
+
+    private final SqlEffect effect;
+    private final String sql;
+
+    private @Nullable String code;
+
+    /** @param sql for a batch, its statements separated by semicolons */
+    StatementText(SqlEffect effect, String sql) {
+        this.effect = effect;
+        this.sql = sql;
+    }
+
+    SqlEffect effect() {
+        return effect;
+    }
+
+    String sql() {
+        return sql;
+    }
+
+    /** The text in lower case, without comments and string literals. */
+    String code() {
+        if (code == null) {
+            code = NOT_CODE.matcher(sql).replaceAll(" ").toLowerCase(Locale.ROOT);
+        }
+        return code;
+    }
+
+    /** An estimate for warnings, which misses views, routines and triggers. */
+    List<String> writtenTables() {
+        return effect == SqlEffect.READ ? List.of() : tables(WRITTEN);
+    }
+
+    /** The same estimate for the tables on whose rows the result depends. */
+    List<String> readTables() {
+        return tables(READ);
+    }
+
+    List<String> localSettings() {
+        return effect == SqlEffect.UNKNOWN ? LocalSettings.namesIn(sql) : List.of();
+    }
+
+    boolean isDml() {
+        return DML.matcher(code()).lookingAt();
+    }
+
+    /** Whether it needs its transaction only if it turns out to write, unlike a lock or a notification. */
+    boolean isPlainQuery() {
+        return effect == SqlEffect.UNKNOWN
+                && QUERY.matcher(code()).matches()
+                && !NEEDS_TRANSACTION.matcher(code()).find();
+    }
+
+    boolean releasesSessionLock() {
+        return effect == SqlEffect.UNKNOWN && UNLOCK.matcher(code()).find();
+    }
+
+    boolean configuresTransaction() {
+        return effect == SqlEffect.UNKNOWN && SET_TRANSACTION.matcher(code()).lookingAt();
+    }
+
+    private List<String> tables(Pattern pattern) {
+        return pattern.matcher(code()).results().map(table -> table.group(1)).toList();
+    }
+}

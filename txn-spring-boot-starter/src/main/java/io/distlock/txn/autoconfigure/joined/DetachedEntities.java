@@ -1,0 +1,90 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Detects changes to entities that have left their Hibernate session. Only loaded if Hibernate is present. Confined to one thread. */
+final class DetachedEntities {
+
+    private final Map<EntityKey, Snapshot> snapshots = new HashMap<>();
+
+    /** Called after a flush, before the context is cleared. */
+    void addAllOf(EntityManager entities) {
+        contextOf(entities).ifPresent(context -> {
+            for (Map.Entry<Object, EntityEntry> managed : context.reentrantSafeEntityEntries()) {
+                EntityEntry entry = managed.getValue();
+                if (entry.getLoadedState() != null) {
+                    snapshots.put(
+                            entry.getEntityKey(),
+                            new Snapshot(
+                                    managed.getKey(), entry.getPersister(), Arrays.asList(entry.getLoadedState())));
+                }
+            }
+        });
+    }
+
+    /** A local transaction has saved or loaded them, so the application does not rely on the earlier context. */
+    void removeThoseOfThread() {
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            if (!snapshots.isEmpty() && resource instanceof EntityManagerHolder holder) {
+                contextOf(holder.getEntityManager())
+                        .ifPresent(context -> snapshots.keySet().removeIf(context::containsEntity));
+            }
+        }
+    }
+
+    /** Returns the name of its type. */
+    Optional<String> firstChanged() {
+        return snapshots.values().stream()
+                .filter(Snapshot::isChanged)
+                .map(snapshot -> snapshot.persister().getEntityName())
+                .findFirst();
+    }
+
+    private static Optional<PersistenceContext> contextOf(EntityManager entities) {
+        try {
+            return Optional.of(
+                    entities.unwrap(SharedSessionContractImplementor.class).getPersistenceContextInternal());
+        } catch (PersistenceException otherProvider) {
+            return Optional.empty();
+        }
+    }
+
+    private record Snapshot(Object entity, EntityPersister persister, List<Object> stored) {
+
+        boolean isChanged() {
+            Object[] values = persister.getValues(entity);
+            Type[] types = persister.getPropertyTypes();
+            return IntStream.range(0, values.length).anyMatch(at -> differs(types[at], stored.get(at), values[at]));
+        }
+
+        private static boolean differs(Type type, @Nullable Object stored, @Nullable Object value) {
+            if (stored == value) {
+                return value instanceof PersistentCollection<?> collection && collection.isDirty();
+            }
+            return stored == null
+                    || value == null
+                    || stored == LazyPropertyInitializer.UNFETCHED_PROPERTY
+                    || type.isAssociationType()
+                    || !type.isSame(stored, value);
+        }
+    }
+}

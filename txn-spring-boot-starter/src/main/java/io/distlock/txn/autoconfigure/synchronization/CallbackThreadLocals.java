@@ -1,0 +1,174 @@
+package io.distlock.txn.autoconfigure.synchronization;
+
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.synchronization.ThreadLocalScan.Use;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The thread-local values of callbacks that run later than Spring would run them. A value that a callback resets, such as the list of an
+ * after-commit executor, leaves the thread with it. Otherwise, the next transaction there would add to a list that nothing runs. Confined to one
+ * thread at a time.
+ */
+final class CallbackThreadLocals {
+
+    private static final Log logger = LogFactory.getLog(CallbackThreadLocals.class);
+
+    /** Reports once for each class, which is scanned only once too. */
+    private static final ClassValue<Scans> SCANS = new ClassValue<>() {
+        @Override
+        protected Scans computeValue(Class<?> type) {
+            return new Scans(new ConcurrentHashMap<>(), new StrictMode(false));
+        }
+    };
+
+    private record Scans(Map<String, Map<Field, Use>> byMethods, StrictMode warnings) {}
+
+    private final Map<ThreadLocal<@Nullable Object>, @Nullable Object> values = new HashMap<>();
+
+    private final Set<Field> moved = new HashSet<>();
+
+    /** With the callback that uses each. */
+    private final Map<Field, Class<?>> unsafe = new HashMap<>();
+
+    private CallbackThreadLocals() {}
+
+    static CallbackThreadLocals take(List<TransactionSynchronization> synchronizations) {
+        CallbackThreadLocals taken = new CallbackThreadLocals();
+        synchronizations.forEach(taken::inspect);
+        taken.unsafe.keySet().removeAll(taken.moved);
+        taken.unsafe.forEach(CallbackThreadLocals::warn);
+        return taken;
+    }
+
+    /** Runs a callback with the values, keeps its changes for the next one, and restores those of this thread. */
+    void apply(Runnable callback) {
+        swap();
+        try {
+            callback.run();
+        } finally {
+            swap();
+        }
+    }
+
+    private void swap() {
+        for (Map.Entry<ThreadLocal<@Nullable Object>, @Nullable Object> entry : values.entrySet()) {
+            Object value = entry.setValue(entry.getKey().get());
+            if (value == null) {
+                entry.getKey().remove();
+            } else {
+                entry.getKey().set(value);
+            }
+        }
+    }
+
+    private void inspect(TransactionSynchronization synchronization) {
+        if (SynchronizationKind.EVENT_LISTENER.matches(synchronization)) {
+            SpringInternals.listenerMethodOf(synchronization)
+                    .ifPresent(method -> take(method.getDeclaringClass(), Pattern.quote(method.getName()), List.of()));
+        } else if (ThreadLocalScan.isOfApplication(synchronization.getClass())) {
+            List<Object> reachable = withFields(synchronization);
+            take(ClassUtils.getUserClass(synchronization), "afterCommit|afterCompletion", reachable);
+            reachable.stream().filter(one -> one.getClass().isHidden()).forEach(this::inspectLambda);
+        }
+    }
+
+    private void take(Class<?> callback, String methods, List<Object> owners) {
+        scan(callback, methods).forEach((field, use) -> {
+            ThreadLocal<@Nullable Object> local = resolve(field, owners);
+            if (local != null && !values.containsKey(local)) {
+                Object value = local.get();
+                // A mutable value that stays on this thread cannot be shared with another.
+                if (use == Use.RESET || value == null || isImmutable(value)) {
+                    values.put(local, value);
+                }
+            }
+            if (local != null && use == Use.RESET) {
+                local.remove();
+                moved.add(field);
+            } else if (local == null || (use == Use.CHANGE && local.get() != null) || !values.containsKey(local)) {
+                unsafe.put(field, callback);
+            }
+        });
+    }
+
+    /** The class of a lambda does not reveal which method it runs, so a use by any lambda of its host is reported. */
+    private void inspectLambda(Object lambda) {
+        Class<?> host = lambda.getClass().getNestHost();
+        scan(host, "lambda\\$.*").forEach((field, use) -> {
+            ThreadLocal<@Nullable Object> local = resolve(field, withFields(lambda));
+            if (use != Use.READ && (local == null || local.get() != null)) {
+                unsafe.put(field, host);
+            }
+        });
+    }
+
+    private static void warn(Field field, Class<?> callback) {
+        SCANS.get(callback)
+                .warnings()
+                .report(
+                        logger,
+                        ("The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly on"
+                                        + " another thread. It can miss that value, or leave it on the first thread.")
+                                .formatted(
+                                        callback.getName(),
+                                        field.getDeclaringClass().getName(),
+                                        field.getName()),
+                        "Pass the value in the callback or its event, and clean up the thread in beforeCompletion.");
+    }
+
+    private static Map<Field, Use> scan(Class<?> callback, String methods) {
+        return SCANS.get(callback)
+                .byMethods()
+                .computeIfAbsent(
+                        methods,
+                        any -> ThreadLocalScan.of(
+                                callback, Pattern.compile(methods).asMatchPredicate()));
+    }
+
+    private static boolean isImmutable(Object value) {
+        return value instanceof String
+                || value instanceof Enum
+                || value instanceof UUID
+                || value instanceof Record
+                || ClassUtils.isPrimitiveWrapper(value.getClass());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static @Nullable ThreadLocal<@Nullable Object> resolve(Field field, List<Object> owners) {
+        Object owner = owners.stream()
+                .filter(field.getDeclaringClass()::isInstance)
+                .findFirst()
+                .orElse(null);
+        return owner == null && !Modifier.isStatic(field.getModifiers())
+                ? null
+                : (ThreadLocal<@Nullable Object>) ReflectionUtils.getField(field, owner);
+    }
+
+    /** Returns the object and the values of its fields, which include its enclosing instance. */
+    private static List<Object> withFields(Object object) {
+        List<Object> reachable = new ArrayList<>(List.of(object));
+        ReflectionUtils.doWithFields(
+                object.getClass(),
+                field -> Optional.ofNullable(ReflectionUtils.getField(field, object))
+                        .ifPresent(reachable::add),
+                field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+        return reachable;
+    }
+}

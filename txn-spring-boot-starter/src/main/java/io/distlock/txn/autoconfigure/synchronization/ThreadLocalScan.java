@@ -1,0 +1,215 @@
+package io.distlock.txn.autoconfigure.synchronization;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.Handle;
+import org.springframework.asm.Label;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.asm.Type;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds the {@link ThreadLocal} fields that a callback uses, by reading its bytecode and that of the application methods it calls. Confined to
+ * one thread.
+ */
+final class ThreadLocalScan {
+
+    /** Each use overrides the earlier ones. */
+    enum Use {
+        READ,
+        /** The callback cleans it up for the next transaction of the thread. */
+        RESET,
+        /** It sets other values, or removes one that other code may still need. */
+        CHANGE
+    }
+
+    private static final int DEPTH_MAX = 4;
+    private static final int METHODS_MAX = 200;
+
+    /** Their thread-locals belong to the thread, and not to a transaction. */
+    private static final Pattern LIBRARIES = Pattern.compile(
+            "\\[|(?:javax?|jakarta|jdk|kotlin|reactor|ch\\.qos|com\\.(?:baomidou|alibaba|fasterxml|google)|tools\\.jackson"
+                    + "|io\\.(?:micrometer|netty|opentelemetry)|org\\.(?:apache|hibernate|slf4j|springframework))\\."
+                    + "|io\\.distlock\\.(?:lock|spring|txn)\\.");
+
+    private final Class<?> callback;
+    private final Map<Field, Use> uses = new LinkedHashMap<>();
+    private final Set<String> visited = new HashSet<>();
+
+    private ThreadLocalScan(Class<?> callback) {
+        this.callback = callback;
+    }
+
+    static boolean isOfApplication(Class<?> type) {
+        return !LIBRARIES.matcher(type.getName()).lookingAt();
+    }
+
+    /** @param methods selects by name where the scan begins */
+    static Map<Field, Use> of(Class<?> callback, Predicate<String> methods) {
+        ThreadLocalScan scan = new ThreadLocalScan(callback);
+        scan.scan(callback, (name, descriptor) -> methods.test(name), 0, false);
+        return scan.uses;
+    }
+
+    private void scan(Class<?> start, BiPredicate<String, String> methods, int depth, boolean isConditional) {
+        for (Class<?> type = start; type != null && isOfApplication(type); type = type.getSuperclass()) {
+            String owner = type.getName();
+            try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
+                new ClassReader(file)
+                        .accept(
+                                new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+                                    @Override
+                                    public @Nullable MethodVisitor visitMethod(
+                                            int access,
+                                            String name,
+                                            String descriptor,
+                                            @Nullable String signature,
+                                            String @Nullable [] exceptions) {
+                                        return methods.test(name, descriptor)
+                                                        && visited.add(owner + "." + name + descriptor)
+                                                ? new Code(depth, isConditional)
+                                                : null;
+                                    }
+                                },
+                                ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            } catch (IOException | IllegalArgumentException | LinkageError noBytecode) {
+                ReflectionUtils.doWithLocalFields(type, field -> record(field, Use.CHANGE));
+            }
+        }
+    }
+
+    private void record(Field field, Use use) {
+        if (ThreadLocal.class.isAssignableFrom(field.getType()) && field.trySetAccessible()) {
+            uses.merge(field, use, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+    }
+
+    private Optional<Class<?>> load(String internalName) {
+        String name = internalName.replace('/', '.');
+        try {
+            return LIBRARIES.matcher(name).lookingAt()
+                    ? Optional.empty()
+                    : Optional.of(ClassUtils.forName(name, callback.getClassLoader()));
+        } catch (ClassNotFoundException | LinkageError optional) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the callback's class, a superclass or a class of the same source file declares it. */
+    private boolean isOwn(Field field) {
+        return field.getDeclaringClass().isAssignableFrom(callback)
+                || outermost(field.getDeclaringClass()).equals(outermost(callback));
+    }
+
+    private static Class<?> outermost(Class<?> type) {
+        return type.getEnclosingClass() == null ? type : outermost(type.getEnclosingClass());
+    }
+
+    /** Attributes each call to the thread-local that the method loaded last. */
+    private final class Code extends MethodVisitor {
+
+        private final int depth;
+        private final boolean isCalledConditionally;
+        private final Set<Label> passed = new HashSet<>();
+        private final Set<Label> conditionalTargets = new HashSet<>();
+        private @Nullable Field loaded;
+        private boolean hasLoadedVariable;
+
+        Code(int depth, boolean isCalledConditionally) {
+            super(SpringAsmInfo.ASM_VERSION);
+            this.depth = depth;
+            this.isCalledConditionally = isCalledConditionally;
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            Field field = load(owner)
+                    .map(type -> ReflectionUtils.findField(type, name))
+                    .orElse(null);
+            if (field != null && ThreadLocal.class.isAssignableFrom(field.getType())) {
+                loaded = field;
+                hasLoadedVariable = false;
+                record(field, Use.READ);
+            }
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int variable) {
+            hasLoadedVariable = true;
+        }
+
+        @Override
+        public void visitJumpInsn(int opcode, Label target) {
+            if (opcode != Opcodes.GOTO) {
+                conditionalTargets.add(target);
+            }
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            passed.add(label);
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (loaded != null) {
+                classify(loaded, owner, name);
+            }
+            follow(owner, name, descriptor);
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            for (Object argument : arguments) {
+                if (argument instanceof Handle lambda) {
+                    follow(lambda.getOwner(), lambda.getName(), lambda.getDesc());
+                }
+            }
+        }
+
+        /** Whether a condition can skip the current instruction. */
+        private boolean isConditional() {
+            return isCalledConditionally || !passed.containsAll(conditionalTargets);
+        }
+
+        private void classify(Field field, String owner, String method) {
+            boolean isOnField = owner.equals(Type.getInternalName(field.getType()));
+            boolean isOnContent = owner.startsWith("java/util/");
+            if ((isOnField && method.equals("set") && hasLoadedVariable) || (isOnContent && method.equals("push"))) {
+                record(field, Use.CHANGE);
+            } else if ((isOnField && method.matches("set|remove")) || (isOnContent && method.equals("clear"))) {
+                record(field, isOwn(field) || !isConditional() ? Use.RESET : Use.CHANGE);
+            } else if (isOnContent && method.matches("poll.*|pop|remove.*")) {
+                record(field, isOwn(field) && !owner.endsWith("Map") ? Use.RESET : Use.CHANGE);
+            }
+        }
+
+        private void follow(String owner, String name, String descriptor) {
+            if (depth < DEPTH_MAX && visited.size() < METHODS_MAX) {
+                load(owner)
+                        .ifPresent(type -> scan(
+                                type.isAssignableFrom(callback) ? callback : type,
+                                (found, signature) -> found.equals(name) && signature.equals(descriptor),
+                                depth + 1,
+                                isConditional()));
+            }
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.txn.autoconfigure.VisibleWarnings;
+import io.distlock.txn.autoconfigure.joined.JoinedDataSourcesTests.Router;
+import io.distlock.txn.autoconfigure.joined.OpenInViewTests.Account;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.List;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Entities that a distributed method uses outside any local transaction. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+class MethodContextsTests {
+
+    private static final String WARNING = "JPA entity";
+
+    private final DataSource east = accountOf("open");
+    private final DataSource west = accountOf("western");
+    private final Router router = new Router(east, west);
+
+    @Test
+    void changesOnBothSidesOfAReadOnlyTransactionAreStored(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            Account account = query(entities);
+            account.balance = 70;
+            local.setReadOnly(true);
+            local.executeWithoutResult(
+                    status -> assertThat(query(entities).balance).isEqualTo(70));
+            account.state = "paid";
+        });
+
+        assertThat(accounts(east)).containsExactly("paid 70");
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void changeAfterAWritingTransactionIsReported(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            Account account = query(entities);
+            account.balance = 70;
+            local.executeWithoutResult(status -> {});
+            account.state = "paid";
+        });
+
+        assertThat(accounts(east)).containsExactly("open 70");
+        assertThat(output).contains("after a local transaction has detached it");
+    }
+
+    @Test
+    void savedChangesAreNotReportedAndLaterQueriesAreCurrent(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            Account account = query(entities);
+            account.balance = 70;
+            local.executeWithoutResult(status -> entities.merge(account));
+            account.state = "paid";
+            local.executeWithoutResult(status -> entities.merge(account).balance--);
+
+            assertThat(query(entities).balance).isEqualTo(69);
+        });
+
+        assertThat(accounts(east)).containsExactly("paid 69");
+        assertThat(output).doesNotContain(WARNING);
+    }
+
+    @Test
+    void changeBeforeALocalRollbackIsKeptAndReported(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            query(entities).balance -= 500;
+            local.executeWithoutResult(TransactionStatus::setRollbackOnly);
+        });
+
+        assertThat(accounts(east)).containsExactly("open -400");
+        assertThat(output).contains("That rollback does not undo the change");
+    }
+
+    @Test
+    void entityOfABeforeCommitCallbackIsStored() {
+        Account added = new Account();
+        added.state = "added";
+
+        inTransaction((entities, local) ->
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        entities.persist(added);
+                    }
+                }));
+
+        assertThat(accounts(east)).containsExactly("added 0", "open 100");
+    }
+
+    @Test
+    void eachRouteHasItsOwnEntities() {
+        inTransaction((entities, local) -> {
+            query(entities).balance = 1;
+            local.setReadOnly(true);
+            local.executeWithoutResult(status -> query(entities));
+            router.select("west");
+            entities.find(Account.class, 1).balance = 2;
+            router.select("east");
+        });
+
+        assertThat(accounts(east)).containsExactly("open 1");
+        assertThat(accounts(west)).containsExactly("western 2");
+    }
+
+    private void inTransaction(BiConsumer<EntityManager, TransactionTemplate> method) {
+        JoinedApplication.runner()
+                .withBean("router", DataSource.class, () -> router, definition -> definition.setPrimary(true))
+                .withUserConfiguration(OpenInViewTests.Accounts.class)
+                .run(context -> commit(
+                        context,
+                        () -> method.accept(
+                                SharedEntityManagerCreator.createSharedEntityManager(
+                                        context.getBean(EntityManagerFactory.class)),
+                                new TransactionTemplate(context.getBean(PlatformTransactionManager.class)))));
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    private static Account query(EntityManager entities) {
+        return entities.createQuery("SELECT a FROM account a", Account.class).getSingleResult();
+    }
+
+    private static DataSource accountOf(String state) {
+        JdbcTemplate jdbc = new JdbcTemplate(database());
+        jdbc.execute("CREATE TABLE account (id INT, balance INT, state VARCHAR(20))");
+        jdbc.update("INSERT INTO account VALUES (1, 100, ?)", state);
+        return jdbc.getDataSource();
+    }
+
+    private static List<String> accounts(DataSource database) {
+        return new JdbcTemplate(database)
+                .queryForList("SELECT state || ' ' || balance FROM account ORDER BY id", String.class);
+    }
+}
