@@ -93,12 +93,19 @@ class SurroundingCodeIT {
         assertThat(logOfFirstWrites).containsOnlyOnce("another lock library: [otherLocks]");
     }
 
+    @Test
+    void threadLocalThatCannotMoveIsReported(CapturedOutput output) {
+        commit(stock, () -> stock.required(() -> TransactionSynchronizationManager.registerSynchronization(new TenantReset())));
+
+        assertThat(output).contains("uses the ThreadLocal " + OrdinaryService.class.getName() + ".TENANT");
+    }
+
     @TestFactory
     Stream<DynamicTest> joinedConnections(CapturedOutput output) {
         Map<String, ThrowingConsumer<OrdinaryService>> cases = new LinkedHashMap<>();
         cases.put("Hibernate's IDs do not repeat after a rollback", this::generatedIds);
         cases.put("an after-commit executor keeps its actions and its thread", this::afterCommitExecutor);
-        cases.put("a thread-local that cannot move is reported", this::unsafeThreadLocal);
+        
         cases.put("a commit on a second connection is reported", this::secondConnection);
         cases.put("independent work that misses a write is reported", this::missedWrite);
         cases.put("NOT_SUPPORTED does not wait for the branch's row", this::notSupported);
@@ -199,14 +206,7 @@ class SurroundingCodeIT {
         assertThat(logged.get()).doesNotContain("ThreadLocal");
     }
 
-    private void unsafeThreadLocal(OrdinaryService service) {
-        commit(service, () -> {
-            service.required(() -> TransactionSynchronizationManager.registerSynchronization(
-                    service.equals(order) ? new TenantReset() {} : new TenantReset() {})); // each class warns once
-        });
-
-        assertThat(logged.get()).contains("uses the ThreadLocal " + OrdinaryService.class.getName() + ".TENANT");
-    }
+    
 
     private void secondConnection(OrdinaryService service) {
         rollBack(
@@ -460,7 +460,7 @@ class SurroundingCodeIT {
     }
 
     /** The thread may still need the value, because the callback does not always remove it. */
-    private static class TenantReset implements TransactionSynchronization {
+    private static final class TenantReset implements TransactionSynchronization {
 
         @Override
         public void afterCompletion(int status) {

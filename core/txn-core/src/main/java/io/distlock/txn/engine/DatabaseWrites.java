@@ -115,6 +115,11 @@ public final class DatabaseWrites {
         own.put(database, hasWritten);
     }
 
+    /** Whether this process, or a service that it has called, is known to have written. */
+    public boolean hasWritten() {
+        return !ofCallees.isEmpty() || own.values().stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
     /** Reports a conflict before a statement. A rejection dooms the transaction, so that catching it does not help. */
     public void checkUse(Database database) {
         Role current = role;

@@ -10,12 +10,14 @@ import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.xa.OutcomeMarkers;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +80,7 @@ final class CallCompletion implements EarlierCalls {
         Optional<TransactionSynchronization> callback = TransactionSynchronizationManager.getSynchronizations().stream()
                 .filter(synchronization ->
                         !onlyGuards(synchronization) && Synchronizations.followsOutcome(synchronization))
-                .findFirst();
+                .min(Comparator.comparing(CacheCallback.class::isInstance));
         needsOutcome = callback.isPresent();
         reliesOnBranches = !rememberingBranches().isEmpty();
         if (callback.isEmpty() || reliesOnBranches) {
@@ -86,7 +88,7 @@ final class CallCompletion implements EarlierCalls {
         }
         try {
             marker = xa.isPresent() ? xa.get().mark(call.branch()).orElse(null) : null;
-            if (marker == null) {
+            if (marker == null && !(callback.get() instanceof CacheCallback)) {
                 strict.report(
                         logger,
                         "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome."

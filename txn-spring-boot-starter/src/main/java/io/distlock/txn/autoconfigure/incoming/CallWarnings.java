@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -41,6 +42,7 @@ public final class CallWarnings {
     void checkCallbacks() {
         if (hasRouter.getAsBoolean()
                 && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .filter(synchronization -> !(synchronization instanceof CacheCallback))
                         .map(SynchronizationKind::of)
                         .anyMatch(SynchronizationKind::runsApplicationCode)) {
             lenient.report(

@@ -65,7 +65,7 @@ public final class JoinedConnectionsAutoConfiguration {
         LibraryInternals.of("the PostgreSQL driver")
                 .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
                 .require(feature);
-        for (String caller : List.of(".JpaWork", ".DetachedEntities", ".RoutedContexts")) {
+        for (String caller : List.of(".DetachedEntities", ".RoutedContexts")) {
             HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + caller);
         }
         return new JoinedManagers();

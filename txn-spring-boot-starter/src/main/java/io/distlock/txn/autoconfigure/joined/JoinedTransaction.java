@@ -263,6 +263,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
         work.verifyWrites();
+        return hasUncommittedWrites(hasBranches);
+    }
+
+    @Override
+    public boolean hasUncommittedWrites(boolean hasBranches) {
         return work.hasWritten() || work.otherBranches() != 0;
     }
 

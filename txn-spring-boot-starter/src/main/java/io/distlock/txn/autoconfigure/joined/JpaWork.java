@@ -1,31 +1,25 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import jakarta.persistence.Cache;
+import io.distlock.txn.autoconfigure.cache.SecondLevelCache;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
-import jakarta.persistence.PersistenceException;
 import java.util.Optional;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** What JPA needs in addition to joined connections. Only loaded if Spring ORM is present. */
 final class JpaWork {
 
-    private static final boolean HAS_HIBERNATE =
-            ClassUtils.isPresent("org.hibernate.Session", JpaWork.class.getClassLoader());
-
     private JpaWork() {}
 
-    /** A second-level cache is filled from the branch, so it is cleared if the distributed transaction does not commit. */
+    /** A second-level cache is filled from the branch, and by other requests with older rows, so it is cleared after either outcome. */
     static Optional<TransactionSynchronization> cacheEviction(Object manager) {
         EntityManagerFactory factory =
                 manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null;
-        return factory != null && (!HAS_HIBERNATE || OfHibernate.mayCache(factory))
-                ? Optional.of(new CacheEviction(factory))
+        return factory != null && SecondLevelCache.isUsedBy(factory)
+                ? Optional.of(SecondLevelCache.clearedAfterOutcome(factory))
                 : Optional.empty();
     }
 
@@ -54,42 +48,6 @@ final class JpaWork {
                         .filter(context ->
                                 context.isOpen() && !context.getTransaction().isActive())
                         .forEach(EntityManager::clear);
-            }
-        }
-    }
-
-    private record CacheEviction(EntityManagerFactory factory) implements TransactionSynchronization {
-
-        @Override
-        public void afterCompletion(int status) {
-            Cache cache = status == STATUS_COMMITTED ? null : factory.getCache();
-            if (cache != null) {
-                cache.evictAll();
-                if (HAS_HIBERNATE) {
-                    OfHibernate.evictOtherRegions(cache);
-                }
-            }
-        }
-    }
-
-    /** Separate, because its classes may be missing. */
-    private static final class OfHibernate {
-
-        /** JPA's eviction leaves collections, natural ids and query results. */
-        static void evictOtherRegions(Cache cache) {
-            if (cache instanceof org.hibernate.Cache regions) {
-                regions.evictAllRegions();
-            }
-        }
-
-        static boolean mayCache(EntityManagerFactory factory) {
-            try {
-                return !factory.unwrap(SessionFactoryImplementor.class)
-                        .getCache()
-                        .getCacheRegionNames()
-                        .isEmpty();
-            } catch (PersistenceException otherProvider) {
-                return true;
             }
         }
     }

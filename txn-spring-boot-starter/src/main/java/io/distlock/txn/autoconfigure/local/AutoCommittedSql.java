@@ -39,6 +39,13 @@ final class AutoCommittedSql implements ConnectionWork {
     }
 
     @Override
+    public boolean hasUncommittedWrites(boolean hasBranches) {
+        return hasBranches
+                || distributed.joined().stream()
+                        .anyMatch(resource -> resource instanceof LocalTransactionBranch local && local.isBranch());
+    }
+
+    @Override
     public void beforeCompletion() {
         isCommitting = true;
     }

@@ -73,6 +73,11 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
         this.carriers = carriers;
     }
 
+    /** Whether a method that may write has joined. */
+    boolean isBranch() {
+        return isBranch;
+    }
+
     // -- what the application begins and ends
 
     TransactionStatus begin(TransactionDefinition definition) {

@@ -45,6 +45,17 @@ public interface ConnectionWork extends JoinedResource {
         return false;
     }
 
+    // -- caches
+
+    /**
+     * Whether values that are computed now may depend on work that a rollback undoes.
+     *
+     * @param hasBranches whether a branch other than a local transaction is open or prepared
+     */
+    default boolean hasUncommittedWrites(boolean hasBranches) {
+        return hasBranches;
+    }
+
     // -- messages
 
     /** A branch for messages was opened. It does not prevent a local rollback, which withdraws the messages that it covers. */

@@ -5,6 +5,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.engine.AdoptingTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class ThreadTransaction {
     private final Map<Object, JoinedResource> joined = new LinkedHashMap<>();
     private @Nullable Scope scope;
     private boolean ending;
+    private boolean isPlainJta;
 
     private ThreadTransaction(RunningEngine engine, Transaction transaction, boolean isCoordinated) {
         this.engine = engine;
@@ -52,6 +54,13 @@ public final class ThreadTransaction {
         return begun;
     }
 
+    /** Begins the transaction of a {@code @Transactional} method or {@code UserTransaction} under JTA. */
+    public static ThreadTransaction beginJta(RunningEngine engine, TransactionOptions options) {
+        ThreadTransaction begun = begin(engine, options);
+        begun.isPlainJta = true;
+        return begun;
+    }
+
     /** Binds a transaction to this thread that somebody else coordinates. */
     static ThreadTransaction join(RunningEngine engine, Transaction transaction) {
         ThreadTransaction joined = new ThreadTransaction(engine, transaction, false);
@@ -70,6 +79,25 @@ public final class ThreadTransaction {
     /** Whether the engine decides on it, and not a coordinator in another service. */
     public boolean isCoordinated() {
         return isCoordinated;
+    }
+
+    /** Whether it was {@linkplain #beginJta begun through JTA}, and so commits where the application expects it to. */
+    public boolean isPlainJta() {
+        return isPlainJta;
+    }
+
+    /** Whether the thread's current work commits later than it would without a distributed transaction. */
+    public boolean defersCommits() {
+        return !isPlainJta
+                && !ending
+                && !RunningStep.isActive()
+                && joined().stream().noneMatch(JoinedResource::isBypassed);
+    }
+
+    /** Whether a rollback may undo something, here or in a called service. */
+    public boolean mayHaveWritten() {
+        int branches = transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() : 1;
+        return work().hasUncommittedWrites(branches > 0);
     }
 
     /** Returns the work that the connection mode has attached. */

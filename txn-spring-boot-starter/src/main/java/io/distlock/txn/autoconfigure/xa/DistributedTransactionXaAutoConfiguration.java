@@ -34,7 +34,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
-import org.springframework.dao.support.PersistenceExceptionTranslator;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -71,10 +70,7 @@ public final class DistributedTransactionXaAutoConfiguration {
             Environment environment) {
         return new XaTransactionManager(
                 new SpringTransactionContext(
-                        engines,
-                        new LockWaitLimit(properties.lockWait()),
-                        new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false)),
-                        ServiceList.atomicity(environment)),
+                        engines, new LockWaitLimit(properties.lockWait()), beans, ServiceList.atomicity(environment)),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 

@@ -3,6 +3,8 @@ package io.distlock.txn.autoconfigure.xa;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,11 +26,15 @@ final class JtaWork implements ConnectionWork {
     /** Present in an incoming call, if the application has JPA. */
     private final Optional<PersistenceContexts> contexts;
 
+    private final JtaSecondLevelCaches caches;
+
     private Runnable resumeSessions = () -> {};
     private @Nullable DataAccessException flushFailure;
 
-    JtaWork(XaTransaction transaction, FlushFailures flushFailures, StrictMode strict) {
+    JtaWork(XaTransaction transaction, FlushFailures flushFailures, JtaSecondLevelCaches caches, StrictMode strict) {
         this.transaction = transaction;
+        this.caches = caches;
+
         this.flushFailures = flushFailures;
         this.contexts = HAS_JPA && transaction.transaction() instanceof IncomingCall
                 ? Optional.of(new PersistenceContexts(strict))
@@ -53,8 +59,18 @@ final class JtaWork implements ConnectionWork {
         return true;
     }
 
+    /** A call that only reads has a branch too. It must not write an outcome marker, because its database may be a replica. */
+    @Override
+    public boolean hasUncommittedWrites(boolean hasBranches) {
+        if (transaction.transaction() instanceof IncomingCall call && call instanceof AdoptingTransaction adopting) {
+            return adopting.writes().hasWritten();
+        }
+        return hasBranches || transaction.hasConnections();
+    }
+
     @Override
     public void beforeCalledMethod(boolean readOnly) {
+
         contexts.ifPresent(jpa -> jpa.beforeMethod(readOnly));
     }
 
@@ -93,6 +109,9 @@ final class JtaWork implements ConnectionWork {
     /** An incoming call learns its outcome later, through Spring's synchronizations. */
     @Override
     public void ending() {
+        if (HAS_JPA) {
+            ThreadTransaction.current().ifPresent(caches::ending);
+        }
         if (transaction.transaction() instanceof IncomingCall call
                 && call.rollbackCause().isEmpty()
                 && TransactionSynchronizationManager.isSynchronizationActive()) {

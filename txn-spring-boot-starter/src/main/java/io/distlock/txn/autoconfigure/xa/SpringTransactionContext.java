@@ -13,6 +13,8 @@ import io.distlock.txn.xa.TransactionContext;
 import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.dao.support.PersistenceExceptionTranslator;
 
 /**
  * Transactions as Spring binds them to threads: those of {@code @DistributedTransaction} are those of JTA, and the other way round.
@@ -23,12 +25,17 @@ final class SpringTransactionContext implements TransactionContext {
     private final TransactionEngines engines;
     private final LockWaitLimit lockWait;
     private final FlushFailures flushFailures;
+    private final JtaSecondLevelCaches caches;
     private final StrictMode strict;
 
     SpringTransactionContext(
-            TransactionEngines engines, LockWaitLimit lockWait, FlushFailures flushFailures, StrictMode strict) {
+            TransactionEngines engines,
+            LockWaitLimit lockWait,
+            ConfigurableListableBeanFactory beans,
+            StrictMode strict) {
         this.strict = strict;
-        this.flushFailures = flushFailures;
+        this.flushFailures = new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false));
+        this.caches = new JtaSecondLevelCaches(beans);
         this.engines = engines;
         this.lockWait = lockWait;
     }
@@ -45,7 +52,7 @@ final class SpringTransactionContext implements TransactionContext {
 
     @Override
     public Transaction begin(TransactionOptions options) {
-        return ThreadTransaction.begin(engines.engine(""), options).transaction();
+        return ThreadTransaction.beginJta(engines.engine(""), options).transaction();
     }
 
     /** What flushes to a resource that joined comes before its vote, and what waits for the outcome comes after it. */
@@ -53,7 +60,7 @@ final class SpringTransactionContext implements TransactionContext {
     public void seen(XaTransaction transaction) {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
-                .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, strict)));
+                .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, caches, strict)));
     }
 
     @Override

@@ -42,6 +42,7 @@ class LibraryInternalsTests {
                     .calledBy("io.distlock.txn.autoconfigure.database.HibernateSessions")
                     .calledBy("io.distlock.txn.autoconfigure.xa.HibernateFlushing")
                     .calledBy("io.distlock.txn.autoconfigure.joined.JpaWork")
+                    .calledBy("io.distlock.txn.autoconfigure.cache.SecondLevelCache")
                     .checkOrWarn(
                             new NoOpLog() {
                                 @Override

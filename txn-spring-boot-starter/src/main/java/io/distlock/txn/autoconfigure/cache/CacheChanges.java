@@ -1,0 +1,352 @@
+package io.distlock.txn.autoconfigure.cache;
+
+import io.distlock.spring.CallerContext;
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.manager.CacheCallback;
+import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
+import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.support.SimpleValueWrapper;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * What one distributed transaction has done to caches. Its evictions are repeated after either outcome, and until then it neither reads nor
+ * fills the evicted entries. Values that may depend on its writes are evicted after a rollback. Confined to one thread at a time.
+ */
+final class CacheChanges implements JoinedResource {
+
+    /** The key that stands for all entries of a cache. */
+    static final Object ALL = new Object();
+
+    private static final Log logger = LogFactory.getLog(CacheChanges.class);
+    private static final int CHANGES_MAX = 10_000;
+
+    /** Each attempt on an unavailable server can take a timeout, while locks are still held. */
+    private static final int FAILURES_MAX = 3;
+
+    private final ThreadTransaction thread;
+    private final StrictMode warnings;
+    private final List<Change> changes = new ArrayList<>();
+    private final Map<Slot, Change> latest = new HashMap<>();
+    private final Set<Region> clearedOnRollback = new HashSet<>();
+    private boolean isDelegating;
+
+    private CacheChanges(ThreadTransaction thread, StrictMode warnings) {
+        this.thread = thread;
+        this.warnings = warnings;
+    }
+
+    /** Returns null unless this thread's work is part of a distributed transaction. Costs one thread-local read if there is none. */
+    static @Nullable CacheChanges current(StrictMode warnings) {
+        ThreadTransaction thread = ThreadTransaction.current().orElse(null);
+        if (thread == null || !thread.defersCommits()) {
+            return null;
+        }
+        CacheChanges current =
+                (CacheChanges) thread.joined(CacheChanges.class, () -> new CacheChanges(thread, warnings));
+        return current.isDelegating ? null : current;
+    }
+
+    /** Until the scope is closed, nothing is tracked, so that a cache or manager that delegates to another one counts once. */
+    Scope delegate() {
+        isDelegating = true;
+        return () -> isDelegating = false;
+    }
+
+    /** Whether the shared entry may be older than the writes of this transaction. */
+    boolean hides(Region region, Object key) {
+        Change last = last(region, key);
+        return last != null && last.kind != Kind.PUT;
+    }
+
+    /** Returns the value that a transaction-aware cache will store at the commit, if any. */
+    Cache.@Nullable ValueWrapper pending(Region region, Object key) {
+        Change last = last(region, key);
+        return last == null ? null : last.pending;
+    }
+
+    /** Runs an eviction now, and again after the outcome. */
+    void evict(Region region, Object key, Runnable eviction) {
+        evictLater(region, key, eviction);
+        if (runOrIntercept(eviction)) {
+            attempt(region, eviction);
+        }
+    }
+
+    void evictLater(Region region, Object key, Runnable eviction) {
+        if (!isFull()) {
+            index(key, add(Kind.EVICTION, region, eviction, CacheChanges::nothing));
+        } else if (!hides(region, key)) {
+            index(ALL, add(Kind.EVICTION, region, region.clear(), CacheChanges::nothing));
+        }
+    }
+
+    /** @param isFill whether the value is the result of a lookup, which the application can compute again */
+    void put(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
+        if (isFill && hides(region, key)) {
+            return;
+        }
+        if (isFull()) {
+            try (Scope untracked = delegate()) {
+                put.run();
+            }
+            filled(region, ALL);
+        } else if (runOrIntercept(put)) {
+            Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
+            change.pending = new SimpleValueWrapper(value);
+            index(key, change);
+            LocalRollback.current().puts.add(change);
+        } else if (isFill) {
+            filled(region, key);
+        } else {
+            stored(region, key, put);
+        }
+    }
+
+    /** A lookup has cached its result. */
+    void filled(Region region, Object key) {
+        if (!thread.mayHaveWritten()) {
+            return;
+        }
+        if (!ALL.equals(key) && !isFull()) {
+            add(Kind.FILL, region, CacheChanges::nothing, region.eviction(key));
+        } else if (clearedOnRollback.add(region)) {
+            add(Kind.FILL, region, CacheChanges::nothing, region.clear());
+        }
+    }
+
+    /** The application has stored a value, possibly ahead of its write. It is stored again only if an earlier change will overwrite it. */
+    void stored(Region region, Object key, Runnable put) {
+        if (isFull()) {
+            filled(region, ALL);
+            return;
+        }
+        for (Change earlier = latest.remove(new Slot(region, key)); earlier != null; earlier = earlier.previous) {
+            earlier.isCancelled = true;
+        }
+        index(key, add(Kind.PUT, region, hides(region, ALL) ? put : CacheChanges::nothing, region.eviction(key)));
+    }
+
+    @Override
+    public void suspend() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void ending() {
+        changes.removeIf(change -> change.isCancelled);
+        if (changes.isEmpty()) {
+            return;
+        }
+        Completion completion = new Completion(thread.mayHaveWritten());
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            List<TransactionSynchronization> all =
+                    new ArrayList<>(TransactionSynchronizationManager.getSynchronizations());
+            all.add(0, completion);
+            Synchronizations.replace(all);
+        } else { // Spring has given up, so this is a rollback
+            completion.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
+        }
+    }
+
+    private boolean isFull() {
+        if (changes.size() < CHANGES_MAX) {
+            return false;
+        }
+        warnings.report(
+                logger,
+                "A distributed transaction changes more than %d cache entries. Whole caches are cleared instead of further entries when it ends."
+                        .formatted(CHANGES_MAX),
+                "Split the transaction if these caches hold values that cannot be loaded again.");
+        return true;
+    }
+
+    private Change add(Kind kind, Region region, Runnable redo, Runnable undo) {
+        Change change = new Change(kind, region, changes.size(), CallerContext.of(redo), CallerContext.of(undo));
+        changes.add(change);
+        return change;
+    }
+
+    private void index(Object key, Change change) {
+        change.previous = latest.put(new Slot(change.region, key), change);
+    }
+
+    private @Nullable Change last(Region region, Object key) {
+        Change ofKey = latest.get(new Slot(region, key));
+        while (ofKey != null && ofKey.isCancelled) {
+            ofKey = ofKey.previous;
+        }
+        Change ofAll = latest.get(new Slot(region, ALL));
+        return ofKey == null || (ofAll != null && ofAll.position > ofKey.position) ? ofAll : ofKey;
+    }
+
+    /**
+     * Returns true if a transaction-aware cache has postponed the operation. Its callback is then removed, because it would run after the
+     * evictions that follow it, and would cost an incoming call an outcome marker.
+     */
+    private boolean runOrIntercept(Runnable operation) {
+        boolean isActive = TransactionSynchronizationManager.isSynchronizationActive();
+        Set<TransactionSynchronization> before =
+                isActive ? new HashSet<>(TransactionSynchronizationManager.getSynchronizations()) : Set.of();
+        try (Scope untracked = delegate()) {
+            operation.run();
+        }
+        return isActive
+                && !Synchronizations.take(one -> !before.contains(one) && SynchronizationKind.CACHE.matches(one))
+                        .isEmpty();
+    }
+
+    /** Hides synchronization, so that a transaction-aware cache acts at once. */
+    private boolean attempt(Region region, Runnable operation) {
+        SavedSynchronizations saved = SavedSynchronizations.save();
+        try (Scope untracked = delegate()) {
+            operation.run();
+            return true;
+        } catch (RuntimeException e) {
+            logger.warn(
+                    "Cannot update cache '%s' for transaction %s. It may serve outdated values until they expire"
+                            .formatted(region.name(), thread.transaction().id()),
+                    e);
+            return false;
+        } finally {
+            saved.restore();
+        }
+    }
+
+    private static void nothing() {}
+
+    private enum Kind {
+        EVICTION,
+        FILL,
+        PUT,
+        /** A put that a transaction-aware cache has postponed until the commit. */
+        PENDING_PUT
+    }
+
+    private record Slot(Region region, Object key) {}
+
+    private static final class Change {
+
+        final Kind kind;
+        final Region region;
+        final int position;
+        final Runnable redo;
+        final Runnable undo;
+        Cache.@Nullable ValueWrapper pending;
+
+        @Nullable
+        Change previous;
+
+        boolean isCancelled;
+
+        Change(Kind kind, Region region, int position, Runnable redo, Runnable undo) {
+            this.kind = kind;
+            this.region = region;
+            this.position = position;
+            this.redo = redo;
+            this.undo = undo;
+        }
+    }
+
+    /** Discards pending puts with the local transaction that made them. */
+    private static final class LocalRollback implements CacheCallback {
+
+        final List<Change> puts = new ArrayList<>();
+
+        static LocalRollback current() {
+            for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+                if (each instanceof LocalRollback present) {
+                    return present;
+                }
+            }
+            LocalRollback first = new LocalRollback();
+            TransactionSynchronizationManager.registerSynchronization(first);
+            return first;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            puts.forEach(put -> put.isCancelled |= status == STATUS_ROLLED_BACK);
+        }
+    }
+
+    private final class Completion implements CacheCallback {
+
+        private final boolean hasWritten;
+        private boolean isDone;
+
+        Completion(boolean hasWritten) {
+            this.hasWritten = hasWritten;
+        }
+
+        @Override
+        public boolean needsOutcome() {
+            return changes.stream()
+                    .anyMatch(
+                            change -> change.kind == Kind.PENDING_PUT || (hasWritten && change.kind != Kind.EVICTION));
+        }
+
+        /** An initiator that has stopped waiting for a branch gets {@link #afterCompletion} once that branch has committed too. */
+        @Override
+        public void afterCommit() {
+            isDone = !thread.isCoordinated()
+                    || thread.transaction().completion().toCompletableFuture().isDone();
+            apply(STATUS_COMMITTED);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (status == STATUS_UNKNOWN && needsOutcome()) {
+                warnings.report(
+                        logger,
+                        "A distributed transaction has cached values, but this service cannot determine its outcome. They stay after a"
+                                + " rollback, and a transaction-aware cache does not store them.",
+                        "Use @CacheEvict, or create table distlock_txn_branch, in which a called service records the outcome.");
+            }
+            if (!isDone) {
+                apply(status);
+            }
+        }
+
+        private void apply(int status) {
+            Map<Region, Integer> failures = new HashMap<>();
+            for (Change change : changes) {
+                if (failures.getOrDefault(change.region, 0) < FAILURES_MAX
+                        && !attempt(change.region, correction(change, status))) {
+                    failures.merge(change.region, 1, Integer::sum);
+                }
+            }
+        }
+
+        private Runnable correction(Change change, int status) {
+            return switch (change.kind) {
+                case EVICTION -> change.redo;
+                case FILL, PUT -> status == STATUS_ROLLED_BACK && hasWritten ? change.undo : change.redo;
+                case PENDING_PUT ->
+                    switch (status) {
+                        case STATUS_COMMITTED -> change.redo;
+                        case STATUS_ROLLED_BACK -> CacheChanges::nothing;
+                        default -> change.undo;
+                    };
+            };
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.distlock.txn.autoconfigure.cache;
+
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.TransactionCoordinator.Scope;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cglib.core.SpringNamingPolicy;
+import org.springframework.cglib.proxy.Enhancer;
+import org.springframework.cglib.proxy.Factory;
+import org.springframework.cglib.proxy.MethodProxy;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.NativeDetector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Tracks the caches that code obtains from a manager inside a distributed transaction. Each proxy extends the class of its target, so
+ * injection and casts keep working. Thread-safe.
+ */
+final class CacheManagerProxies {
+
+    private static final Log logger = LogFactory.getLog(CacheManagerProxies.class);
+
+    private final StrictMode warnings;
+    private final SpringObjenesis objenesis = new SpringObjenesis();
+    private final Map<Class<?>, Class<?>> subclasses = new ConcurrentHashMap<>();
+
+    CacheManagerProxies(StrictMode warnings) {
+        this.warnings = warnings;
+    }
+
+    Object proxy(CacheManager manager) {
+        if (NativeDetector.inNativeImage()) {
+            return manager;
+        }
+        for (Method method : ReflectionUtils.getAllDeclaredMethods(AopUtils.getTargetClass(manager))) {
+            if (failsOnProxy(method)) {
+                return untracked(manager, "its method %s is final or private".formatted(method.getName()));
+            }
+        }
+        ProxyFactory factory = new ProxyFactory(manager);
+        factory.setProxyTargetClass(true);
+        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) this::getCache);
+        advisor.setMappedName("getCache");
+        factory.addAdvisor(advisor);
+        factory.setFrozen(true); // other methods then call the target directly
+        try {
+            return factory.getProxy(manager.getClass().getClassLoader());
+        } catch (AopConfigException e) {
+            return untracked(manager, "it cannot be subclassed");
+        }
+    }
+
+    Object untracked(Object target, String reason) {
+        warnings.report(
+                logger,
+                "Programmatic use of %s does not follow the outcome of distributed transactions, because %s."
+                        .formatted(target.getClass().getName(), reason),
+                "Use cache annotations there, or evict in an after-completion callback.");
+        return target;
+    }
+
+    private @Nullable Object getCache(MethodInvocation invocation) throws Throwable {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes == null) {
+            return invocation.proceed();
+        }
+        try (Scope untracked = changes.delegate()) {
+            Object result = invocation.proceed();
+            return result instanceof Cache cache ? track(cache) : result;
+        }
+    }
+
+    /** Spring's caches have final accessors, such as {@code getNativeCache}, which read the proxy's own fields. */
+    private Object track(Cache cache) {
+        try {
+            Factory proxy = (Factory)
+                    objenesis.newInstance(subclasses.computeIfAbsent(cache.getClass(), CacheManagerProxies::subclass));
+            ReflectionUtils.doWithFields(
+                    cache.getClass(),
+                    field -> {
+                        field.setAccessible(true);
+                        field.set(proxy, field.get(cache));
+                    },
+                    field -> !Modifier.isStatic(field.getModifiers()));
+            proxy.setCallback(0, new Forwarding(new TrackedCache(cache, false, warnings)));
+            return proxy;
+        } catch (RuntimeException | LinkageError e) {
+            return untracked(cache, "it cannot be subclassed");
+        }
+    }
+
+    private static boolean failsOnProxy(Method method) {
+        int modifiers = method.getModifiers();
+        return Modifier.isPrivate(modifiers)
+                ? AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                        || AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+                : Modifier.isFinal(modifiers)
+                        && Modifier.isPublic(modifiers)
+                        && method.getDeclaringClass() != Object.class;
+    }
+
+    private static Class<?> subclass(Class<?> type) {
+        Enhancer enhancer = new Enhancer();
+        enhancer.setSuperclass(type);
+        enhancer.setNamingPolicy(SpringNamingPolicy.INSTANCE);
+        enhancer.setCallbackType(Forwarding.class);
+        return enhancer.createClass();
+    }
+
+    private record Forwarding(TrackedCache tracked) implements org.springframework.cglib.proxy.MethodInterceptor {
+
+        @Override
+        public @Nullable Object intercept(Object proxy, Method method, Object[] arguments, MethodProxy unused)
+                throws Throwable {
+            if (ReflectionUtils.isEqualsMethod(method)
+                    && arguments[0] instanceof Factory other
+                    && other.getCallback(0) instanceof Forwarding forwarding) {
+                return tracked.target().equals(forwarding.tracked.target());
+            }
+            Method ofCache = ReflectionUtils.findMethod(Cache.class, method.getName(), method.getParameterTypes());
+            return ofCache != null
+                    ? AopUtils.invokeJoinpointUsingReflection(tracked, ofCache, arguments)
+                    : AopUtils.invokeJoinpointUsingReflection(tracked.target(), method, arguments);
+        }
+    }
+}

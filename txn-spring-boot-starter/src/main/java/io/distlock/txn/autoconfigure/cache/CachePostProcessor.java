@@ -1,0 +1,57 @@
+package io.distlock.txn.autoconfigure.cache;
+
+import io.distlock.spring.settings.StrictMode;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
+
+/** Installs the tracking of caches. It has priority, because Spring creates the cache interceptor along with other post-processors. Thread-safe. */
+final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
+
+    private static final boolean HAS_MYBATIS = ClassUtils.isPresent(
+            "org.apache.ibatis.session.SqlSessionFactory", CachePostProcessor.class.getClassLoader());
+
+    private final BeanFactory beans;
+    private final StrictMode warnings = new StrictMode(false);
+    private final CacheManagerProxies managers = new CacheManagerProxies(warnings);
+
+    /** Spring rejects the replacement of a bean that it has already injected into a circular reference. */
+    private final Set<String> injectedEarly = ConcurrentHashMap.newKeySet();
+
+    CachePostProcessor(BeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        injectedEarly.add(name);
+        return bean;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        boolean isInjected = injectedEarly.remove(name);
+        if (bean instanceof CacheManager manager) {
+            return isInjected
+                    ? managers.untracked(bean, "it is part of a circular reference")
+                    : managers.proxy(manager);
+        }
+        if (bean.getClass() == CacheInterceptor.class && !isInjected) {
+            return new TrackingCacheInterceptor((CacheInterceptor) bean, beans, warnings);
+        }
+        if (HAS_MYBATIS) {
+            MyBatisCaches.install(bean, warnings);
+        }
+        return bean;
+    }
+}

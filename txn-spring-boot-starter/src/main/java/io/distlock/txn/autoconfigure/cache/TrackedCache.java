@@ -1,0 +1,171 @@
+package io.distlock.txn.autoconfigure.cache;
+
+import io.distlock.spring.settings.StrictMode;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+
+/** Reports the use of a Spring cache to the calling thread's transaction, if any, so the application may keep it. Thread-safe. */
+final class TrackedCache implements Cache {
+
+    private final Cache target;
+    private final boolean isLookup;
+    private final StrictMode warnings;
+    private final Region region;
+
+    /** @param isLookup whether it serves {@code @Cacheable} */
+    TrackedCache(Cache target, boolean isLookup, StrictMode warnings) {
+        this.target = target;
+        this.isLookup = isLookup;
+        this.warnings = warnings;
+        this.region = new Region(target.getName(), storageOf(target), target::evict, target::clear);
+    }
+
+    Cache target() {
+        return target;
+    }
+
+    @Override
+    public String getName() {
+        return target.getName();
+    }
+
+    @Override
+    public Object getNativeCache() {
+        return target.getNativeCache();
+    }
+
+    @Override
+    public @Nullable ValueWrapper get(Object key) {
+        return isHidden(key) ? pending(key) : target.get(key);
+    }
+
+    @Override
+    public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+        return isHidden(key) ? privateCopy(key).get(key, type) : target.get(key, type);
+    }
+
+    @Override
+    public <T> @Nullable T get(Object key, Callable<T> loader) {
+        if (isHidden(key)) {
+            return privateCopy(key).get(key, loader);
+        }
+        return target.get(key, () -> {
+            T value = loader.call();
+            filled(key);
+            return value;
+        });
+    }
+
+    @Override
+    public @Nullable CompletableFuture<?> retrieve(Object key) {
+        return isHidden(key) ? privateCopy(key).retrieve(key) : target.retrieve(key);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+        if (isHidden(key)) {
+            return pending(key) == null ? loader.get() : privateCopy(key).retrieve(key, loader);
+        }
+        return target.retrieve(key, () -> {
+            CompletableFuture<T> value = loader.get();
+            filled(key);
+            return value;
+        });
+    }
+
+    @Override
+    public void put(Object key, @Nullable Object value) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes == null) {
+            target.put(key, value);
+        } else {
+            changes.put(region, key, value, isLookup, () -> target.put(key, value));
+        }
+    }
+
+    /** Uses the shared entry even after an eviction, because callers rely on it for mutual exclusion. */
+    @Override
+    public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        ValueWrapper pending = pending(key);
+        ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes != null && present == null) {
+            changes.stored(region, key, () -> target.put(key, value));
+        }
+        return present;
+    }
+
+    @Override
+    public void evict(Object key) {
+        evictTwice(key, region.eviction(key));
+    }
+
+    @Override
+    public boolean evictIfPresent(Object key) {
+        AtomicBoolean wasPresent = new AtomicBoolean();
+        evictTwice(key, () -> wasPresent.set(target.evictIfPresent(key)));
+        return wasPresent.get();
+    }
+
+    @Override
+    public void clear() {
+        evictTwice(CacheChanges.ALL, target::clear);
+    }
+
+    @Override
+    public boolean invalidate() {
+        AtomicBoolean hadEntries = new AtomicBoolean();
+        evictTwice(CacheChanges.ALL, () -> hadEntries.set(target.invalidate()));
+        return hadEntries.get();
+    }
+
+    private void evictTwice(Object key, Runnable eviction) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes == null) {
+            eviction.run();
+        } else {
+            changes.evict(region, key, eviction);
+        }
+    }
+
+    private void filled(Object key) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes != null) {
+            changes.filled(region, key);
+        }
+    }
+
+    private boolean isHidden(Object key) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        return changes != null && changes.hides(region, key);
+    }
+
+    private @Nullable ValueWrapper pending(Object key) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        return changes == null ? null : changes.pending(region, key);
+    }
+
+    /** Serves one read, with Spring's type checks and exceptions. */
+    private Cache privateCopy(Object key) {
+        Cache copy = new ConcurrentMapCache("private", new ConcurrentHashMap<>(), true);
+        ValueWrapper pending = pending(key);
+        if (pending != null) {
+            copy.put(key, pending.get());
+        }
+        return copy;
+    }
+
+    private static Object storageOf(Cache cache) {
+        try {
+            return cache.getNativeCache();
+        } catch (RuntimeException notImplemented) {
+            return cache;
+        }
+    }
+}
