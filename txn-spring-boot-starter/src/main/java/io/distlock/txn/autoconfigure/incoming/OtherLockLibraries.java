@@ -18,7 +18,10 @@ public final class OtherLockLibraries {
             "org.springframework.integration.support.locks.LockRegistry",
             "com.baomidou.lock.LockTemplate");
 
-    private final ListableBeanFactory beans;
+    /** The lock starter declares it whether or not the application uses it. */
+private static final String OWN_REGISTRY = "distlockLockRegistry";
+
+private final ListableBeanFactory beans;
     private final AtomicBoolean isChecked = new AtomicBoolean();
 
     public OtherLockLibraries(ListableBeanFactory beans) {
@@ -33,7 +36,8 @@ public final class OtherLockLibraries {
                 .filter(type -> ClassUtils.isPresent(type, null))
                 .flatMap(type ->
                         Stream.of(beans.getBeanNamesForType(ClassUtils.resolveClassName(type, null), true, false)))
-                .toList();
+                .filter(name -> !name.equals(OWN_REGISTRY))
+.toList();
         if (!names.isEmpty()) {
             logger.warn(
                     ("This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released"

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import org.springframework.aop.RawTargetAccess;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
@@ -25,6 +26,12 @@ final class DataSourceProxies {
         Connection get(JoinedTransaction transaction) throws SQLException;
     }
 
+    /** Declares the method again, because a class proxy would otherwise return itself in place of its target. */
+    public interface PoolIdentity extends InfrastructureProxy, RawTargetAccess {
+        @Override
+        Object getWrappedObject();
+    }
+
     private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
 
     private DataSourceProxies() {}
@@ -34,7 +41,7 @@ final class DataSourceProxies {
             DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
         ProxyFactory factory = new ProxyFactory(target);
         factory.addInterface(TransparentDataSource.class);
-        factory.addInterface(InfrastructureProxy.class);
+        factory.addInterface(PoolIdentity.class);
         int modifiers = target.getClass().getModifiers();
         factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(

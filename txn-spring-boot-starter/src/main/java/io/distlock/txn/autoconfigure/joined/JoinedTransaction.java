@@ -142,6 +142,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         locals.beforeStatement();
     }
 
+@Override
+public void beforeLocalCommit() {
+locals.reportUnobservedManager();
+}
+
     @Override
     public Optional<JdbcDecisionLog> logIn(JoinedPool pool) {
         JoinedDatabase database = used.get(pool);

@@ -40,7 +40,7 @@ final class JoinedWarnings {
                                         ? "an incoming call"
                                         : transaction.options().name(),
                                 database),
-                "Use propagation REQUIRED if it changes the same rows.");
+                "Use propagation REQUIRED if it changes the same rows. On MySQL and MariaDB, a gap lock can also block inserts of other rows.");
     }
 
     void unknownRoute(Transaction transaction, String router) {
@@ -138,7 +138,7 @@ final class JoinedWarnings {
     void closedWithoutCommit(Transaction transaction, String database) {
         difference(
                 transaction,
-                "closes a connection of '%s' without committing its changes. They commit with the transaction, although the pool would roll them back."
+                "closes a connection of '%s' without committing its changes. They are committed, although the pool would roll them back."
                         .formatted(database),
                 "Call commit() or rollback(), or run the statements in a @Transactional method.");
     }

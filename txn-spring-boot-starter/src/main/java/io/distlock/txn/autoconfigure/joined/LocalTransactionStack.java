@@ -177,19 +177,24 @@ final class LocalTransactionStack {
      * cached rows. Without their synchronizations, they close after one use, as they do outside any transaction.
      */
     void beforeStatement() {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            return;
-        }
-        if (isInDistributedMethod()) {
+        reportUnobservedManager();
+        if (TransactionSynchronizationManager.isSynchronizationActive() && isInDistributedMethod()) {
             reportUnknownPools();
-            if (!distributedNames.contains(TransactionSynchronizationManager.getCurrentTransactionName())
-                    && isJoining()) {
-                warnings.unobservedManager(transaction);
-            }
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
                     .forEach(TransactionSynchronization::suspend);
             contexts.ifPresent(MethodContexts::followRoutes);
-        } else if ((synchronizationOwner() == Kind.HANDLER || isInnermostSuspended()) && isJoining()) {
+        }
+    }
+
+    /** Warns if the thread's synchronization belongs to none of the levels. */
+    void reportUnobservedManager() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        boolean isUnobserved = isInDistributedMethod()
+                ? !distributedNames.contains(TransactionSynchronizationManager.getCurrentTransactionName())
+                : synchronizationOwner() == Kind.HANDLER || isInnermostSuspended();
+        if (isUnobserved && isJoining()) {
             warnings.unobservedManager(transaction);
         }
     }

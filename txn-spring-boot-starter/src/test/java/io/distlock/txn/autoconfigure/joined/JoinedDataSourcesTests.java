@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
@@ -160,12 +162,14 @@ class JoinedDataSourcesTests {
                 });
     }
 
-    @Test
-    void rawReferenceToAPoolTakesPartInLocalTransactions() {
-        service.withBean("dataSource", DataSource.class, () -> east).run(context -> {
-            new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)))
-                    .executeWithoutResult(status -> {
-                        insert(east, "a");
+    @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void rawReferenceToAPoolTakesPartInLocalTransactions(boolean isFinalClass) {
+DataSource pool = isFinalClass ? east : new Wrapper(east);
+
+service.withBean("dataSource", DataSource.class, () -> pool).run(context -> {
+new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class))).executeWithoutResult(status -> {
+insert(pool, "a");
                         status.setRollbackOnly();
                     });
 

@@ -447,6 +447,9 @@ final class JoinedHandle implements InvocationHandler {
 
     /** A lazy proxy obtains the handle after its transaction began, so only the commit shows where its work belonged. */
     private void commit() throws SQLException {
+if (role.get() != Role.ISOLATED) {
+work.context().beforeLocalCommit();
+}
         if (hasIndependentWork && isJoining()) {
             work.context().independentWorkCommits(pool);
         }
@@ -508,7 +511,7 @@ final class JoinedHandle implements InvocationHandler {
         }
         closed = true;
         work.handles().remove(this);
-        if (commitsAtClose && hasLocalWrites) {
+        if (commitsAtClose && (hasLocalWrites || hasIndependentWork)) {
             work.context().closedWithoutCommit(pool);
         }
         BorrowedConnection borrowed = own;

@@ -39,6 +39,9 @@ public final class JoinedWork {
         /** Called before a statement is created. */
         void beforeStatement();
 
+/** Called before the application or its manager commits a handle. */
+void beforeLocalCommit();
+
         /** The log, if the branch of this pool can record the decision instead of being prepared. */
         Optional<JdbcDecisionLog> logIn(JoinedPool pool);
 

@@ -1,0 +1,210 @@
+package io.distlock.generated;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.generated.Options.Database;
+import io.distlock.generated.Options.Ids;
+import io.distlock.generated.Options.Setting;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The databases and pools of one application, as an outside observer sees them. Only the test's thread inspects them. */
+final class Databases {
+
+    static final String USER = sql("postgres", "");
+    static final String VARIABLE = sql("coalesce(current_setting('app.tenant', true), '')", "coalesce(@tenant, '')");
+
+    private final String prefix;
+    private final Map<Database, HikariDataSource> pools = new EnumMap<>(Database.class);
+    private final Map<Database, HikariDataSource> observers = new EnumMap<>(Database.class);
+    private final Map<Database, String> cleanSessions = new EnumMap<>(Database.class);
+
+    Databases(DatabaseServer server, String prefix) {
+        this.prefix = prefix;
+        for (Database database : Database.values()) {
+            server.createDatabase(name(database));
+            observers.put(database, connect(server.jdbcUrl(name(database)), 1));
+            pools.put(database, connect(server.jdbcUrl(name(database)), 10));
+            pool(database).setAutoCommit(database != Database.MANUAL);
+            createTables(database);
+            cleanSessions.put(database, sessions(pool(database), 1).get(0));
+        }
+    }
+
+    static String sql(String postgres, String mysql) {
+        return DatabaseServer.isPostgres() ? postgres : mysql;
+    }
+
+    /** The raw pool, which distlock has not proxied. */
+    HikariDataSource pool(Database database) {
+        return Objects.requireNonNull(pools.get(database));
+    }
+
+    String set(Setting setting, Database database) {
+        return switch (setting) {
+            case VARIABLE -> sql("SET app.tenant = ' of acme'", "SET @tenant = ' of acme'");
+            case SCHEMA -> sql("SET search_path TO ", "USE ") + name(database) + "_acme";
+            // The lock is per session, so that no program waits for it.
+            case LOCK -> sql("SELECT pg_advisory_lock(pg_backend_pid())", "SELECT get_lock(connection_id(), 0)");
+        };
+    }
+
+    String reset(Setting setting, Database database) {
+        return switch (setting) {
+            case VARIABLE -> sql("RESET app.tenant", "SET @tenant = NULL");
+            case SCHEMA -> sql("SET search_path TO public", "USE " + name(database));
+            case LOCK -> sql("SELECT pg_advisory_unlock(pg_backend_pid())", "SELECT release_lock(connection_id())");
+        };
+    }
+
+    boolean areIdle() {
+        return pools.values().stream()
+                        .allMatch(pool -> pool.getHikariPoolMXBean().getActiveConnections() == 0)
+                && observer(Database.EAST)
+                        .queryForList(sql("SELECT gid FROM pg_prepared_xacts", "XA RECOVER"))
+                        .isEmpty();
+    }
+
+    /** Returns the new and changed rows, and restores the initial ones. */
+    List<String> takeRows() {
+        List<String> rows = new ArrayList<>();
+        for (Database database : Database.values()) {
+            StringJoiner query = new StringJoiner(" UNION ALL ")
+                    .add("SELECT concat(name, '=', amount), 'UPDATE stock SET amount = 0' FROM stock WHERE amount <> 0")
+                    .add(
+                            "SELECT concat('balance=', balance), 'UPDATE account SET balance = %1$d' FROM account WHERE balance <> %1$d"
+                                    .formatted(balance(database)));
+            tables(database)
+                    .forEach(table -> query.add(
+                            "SELECT concat(name, ' in %1$s'), 'DELETE FROM %1$s' FROM %1$s".formatted(table)));
+            Set<String> restoring = new HashSet<>();
+            observer(database).query(query.toString(), row -> {
+                rows.add(row.getString(1).replace(name(database) + "_", "") + " at " + database);
+                restoring.add(row.getString(2));
+            });
+            restoring.forEach(observer(database)::update);
+        }
+        return rows;
+    }
+
+    /** Describes the pooled sessions that differ from a new one, and evicts them. */
+    List<String> takeDirtySessions() {
+        List<String> dirty = new ArrayList<>();
+        pools.forEach((database, pool) -> {
+            List<String> sessions = sessions(pool, pool.getHikariPoolMXBean().getIdleConnections());
+            sessions.removeIf(session -> session.equals(cleanSessions.get(database)));
+            if (dirty.addAll(sessions)) {
+                pool.getHikariPoolMXBean().softEvictConnections();
+            }
+        });
+        return dirty;
+    }
+
+    void closeObservers() {
+        observers.values().forEach(HikariDataSource::close);
+    }
+
+    private static List<String> sessions(DataSource pool, int count) {
+        if (count == 0) {
+            return new ArrayList<>();
+        }
+        try (Connection connection = pool.getConnection()) {
+            List<String> sessions = sessions(pool, count - 1);
+            sessions.add(describe(connection));
+            return sessions;
+        } catch (SQLException e) {
+            return new ArrayList<>(List.of(e.toString()));
+        }
+    }
+
+    private static String describe(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            if (!DatabaseServer.isPostgres()) {
+                statement.execute("SET TRANSACTION READ WRITE"); // fails inside a transaction or branch
+            } else if (connection.unwrap(BaseConnection.class).getTransactionState() != TransactionState.IDLE) {
+                return "in a transaction";
+            }
+            String settings = sql(
+                    "current_schema(), current_setting('lock_timeout'), current_setting('statement_timeout'), current_setting('transaction_isolation'),"
+                            + " 'locks', (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid())",
+                    "database(), @@innodb_lock_wait_timeout, @@autocommit, 'locks', 1 - is_free_lock(connection_id())");
+            try (ResultSet row =
+                    statement.executeQuery("SELECT concat_ws(' ', %s, %s)".formatted(settings, VARIABLE))) {
+                row.next();
+                return "%s, auto-commit %s, read-only %s, network timeout %d"
+                        .formatted(
+                                row.getString(1),
+                                connection.getAutoCommit(),
+                                connection.isReadOnly(),
+                                connection.getNetworkTimeout());
+            }
+        }
+    }
+
+    private void createTables(Database database) {
+        JdbcTemplate jdbc = observer(database);
+        jdbc.execute("CREATE SCHEMA " + name(database) + "_acme");
+        for (String table : tables(database)) {
+            String id = table.matches("by_(assigned|uuid)") ? "VARCHAR(36)" : sql("BIGSERIAL", "BIGINT AUTO_INCREMENT");
+            jdbc.execute("CREATE TABLE %s (id %s PRIMARY KEY, name VARCHAR(60))".formatted(table, id));
+        }
+        jdbc.execute("CREATE TABLE stock (name VARCHAR(60) PRIMARY KEY, amount INT DEFAULT 0)");
+        jdbc.execute(
+                "INSERT INTO stock (name) VALUES ('PLAIN'), ('TRANSACTION_AWARE'), ('joined'), ('independent'), ('taken')");
+        jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT)");
+        jdbc.update("INSERT INTO account VALUES (1, ?)", balance(database));
+        jdbc.execute("CREATE TABLE table_ids (sequence_name VARCHAR(60) PRIMARY KEY, next_val BIGINT)");
+        jdbc.execute("INSERT INTO table_ids VALUES ('by_table', 10)");
+        for (String name : List.of("auto_ids", "sequence_ids", "bean_numbers", "own_numbers")) {
+            jdbc.execute(
+                    DatabaseServer.isPostgres() || (DatabaseServer.isMariaDb() && name.endsWith("_ids"))
+                            ? "CREATE SEQUENCE %s START WITH 10 INCREMENT BY %d"
+                                    .formatted(name, Entities.ALLOCATION_SIZE)
+                            : "CREATE TABLE %s (next_val BIGINT) SELECT 10 AS next_val".formatted(name));
+        }
+    }
+
+    private List<String> tables(Database database) {
+        return Stream.concat(
+                        Stream.of("note", name(database) + "_acme.note"),
+                        Stream.of(Ids.values()).map(ids -> "by_" + ids.name().toLowerCase(Locale.ROOT)))
+                .toList();
+    }
+
+    private String name(Database database) {
+        return prefix + "_" + database.name().toLowerCase(Locale.ROOT);
+    }
+
+    private JdbcTemplate observer(Database database) {
+        return new JdbcTemplate(Objects.requireNonNull(observers.get(database)));
+    }
+
+    private static int balance(Database database) {
+        return database == Database.EAST ? 100 : 200;
+    }
+
+    private static HikariDataSource connect(String url, int size) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        pool.setUsername(USER.isEmpty() ? null : USER);
+        pool.setMaximumPoolSize(size);
+        pool.setMinimumIdle(0);
+        return pool;
+    }
+}
