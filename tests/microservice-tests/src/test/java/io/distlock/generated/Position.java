@@ -73,12 +73,7 @@ record Position(List<Step> blocks) {
         if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && isIn("route")) {
             return true;
         }
-        // Session settings apply to the rest of the branch, so only the connection that has the setting may write.
-        if (isUnder(View.TENANT)
-                && (step.is("sessionSql")
-                        || (step.is("insert") && !(hasTransaction() && isUnder(Manager.JPA, Manager.OWN_JPA))))) {
-            return true;
-        }
+
         // A called service cannot detect auto-committed statements that bypass the DataSource bean.
         if (step.hasAny(Client.RAW_POOL) && !hasTransaction()) {
             return true;

@@ -95,7 +95,10 @@ class SurroundingCodeIT {
 
     @Test
     void threadLocalThatCannotMoveIsReported(CapturedOutput output) {
-        commit(stock, () -> stock.required(() -> TransactionSynchronizationManager.registerSynchronization(new TenantReset())));
+        commit(
+                stock,
+                () -> stock.required(
+                        () -> TransactionSynchronizationManager.registerSynchronization(new TenantReset())));
 
         assertThat(output).contains("uses the ThreadLocal " + OrdinaryService.class.getName() + ".TENANT");
     }
@@ -105,7 +108,7 @@ class SurroundingCodeIT {
         Map<String, ThrowingConsumer<OrdinaryService>> cases = new LinkedHashMap<>();
         cases.put("Hibernate's IDs do not repeat after a rollback", this::generatedIds);
         cases.put("an after-commit executor keeps its actions and its thread", this::afterCommitExecutor);
-        
+
         cases.put("a commit on a second connection is reported", this::secondConnection);
         cases.put("independent work that misses a write is reported", this::missedWrite);
         cases.put("NOT_SUPPORTED does not wait for the branch's row", this::notSupported);
@@ -205,8 +208,6 @@ class SurroundingCodeIT {
         Cluster.eventually(() -> assertThat(sent).containsExactly("a", "b"));
         assertThat(logged.get()).doesNotContain("ThreadLocal");
     }
-
-    
 
     private void secondConnection(OrdinaryService service) {
         rollBack(

@@ -2,10 +2,12 @@ package io.distlock.txn.xa;
 
 import io.distlock.jdbc.AutoCommittedWrite;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import java.util.Set;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
@@ -24,6 +26,8 @@ final class PostgresSession {
             | QueryExecutor.QUERY_NO_METADATA
             | QueryExecutor.QUERY_NO_RESULTS
             | QueryExecutor.QUERY_SUPPRESS_BEGIN;
+
+    private static final String DIVISION_BY_ZERO = "22012";
 
     private final BaseConnection driver;
 
@@ -62,11 +66,31 @@ final class PostgresSession {
         }
     }
 
-    /** The server assigns an ID to a transaction with its first write or row lock. */
-    boolean hasTransactionId() throws SQLException {
-        try (Statement statement = driver.createStatement();
-                ResultSet row = statement.executeQuery("SELECT txid_current_if_assigned() IS NOT NULL")) {
-            return row.next() && row.getBoolean(1);
+    /** The server assigns an ID to a transaction with its first write or row lock. Only a volatile function can have other effects. */
+    boolean hasWritten(Set<String> functions) throws SQLException {
+        try (PreparedStatement statement = driver.prepareStatement(
+                "SELECT txid_current_if_assigned() IS NOT NULL OR EXISTS"
+                        + " (SELECT 1 FROM pg_proc WHERE proname = ANY (string_to_array(?, ' ')::name[]) AND provolatile = 'v')")) {
+            statement.setString(1, String.join(" ", functions));
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+
+    /** Takes one round trip. If the transaction has written, the division fails, and the server skips the commit. */
+    boolean commitIfEmpty() throws SQLException {
+        try (Statement statement = driver.createStatement()) {
+            statement.execute("SAVEPOINT distlock_empty; SELECT 1 / (txid_current_if_assigned() IS NULL)::int; COMMIT");
+            return true;
+        } catch (SQLException e) {
+            if (!DIVISION_BY_ZERO.equals(e.getSQLState()) || isIdle()) {
+                throw e;
+            }
+            if (isFailed()) { // with autosave, the driver has rolled back already
+                execute("ROLLBACK TO distlock_empty");
+            }
+            return false;
         }
     }
 

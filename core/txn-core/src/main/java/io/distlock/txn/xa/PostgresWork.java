@@ -2,6 +2,7 @@ package io.distlock.txn.xa;
 
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,8 +88,20 @@ final class PostgresWork implements SessionWork {
     }
 
     @Override
-    public Optional<Boolean> hasWritten() throws SQLException {
-        return session.isFailed() || session.isIdle() ? Optional.empty() : Optional.of(session.hasTransactionId());
+    public Optional<Boolean> hasWritten(Set<String> functions) throws SQLException {
+        return session.isFailed() || session.isIdle() ? Optional.empty() : Optional.of(session.hasWritten(functions));
+    }
+
+    @Override
+    public boolean confirmEmpty() throws SQLException {
+        if (session.isFailed() || session.isIdle()) {
+            return true;
+        }
+        boolean isEmpty = session.commitIfEmpty();
+        if (isEmpty) {
+            begin();
+        }
+        return isEmpty;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What the session of a database can tell of a transaction's work in it. Between two works it watches nothing, so
@@ -42,9 +43,18 @@ public interface SessionWork {
         return false;
     }
 
-    /** Asks the server whether the transaction has written or locked rows. Empty if it cannot tell cheaply. */
-    default Optional<Boolean> hasWritten() throws SQLException {
+    /**
+     * Asks the server whether the transaction has written or locked rows. Empty if it cannot tell cheaply.
+     *
+     * @param functions those that it has called; one that may have other effects, such as a notification, counts as a write
+     */
+    default Optional<Boolean> hasWritten(Set<String> functions) throws SQLException {
         return Optional.empty();
+    }
+
+    /** Returns false if the server reports a write. Otherwise, it may commit in the same round trip, and the caller must end the work. */
+    default boolean confirmEmpty() throws SQLException {
+        return true;
     }
 
     /** May be repeated. */

@@ -72,6 +72,7 @@ public enum SqlEffect {
         boolean isQualified = false;
         boolean expectsQueryName = false;
         boolean namesQuery = false;
+        boolean awaitsAgainst = false; // only then is "match" MySQL's operator
         int at = 0;
         while (at < sql.length()) {
             char c = sql.charAt(at);
@@ -98,6 +99,7 @@ public enum SqlEffect {
                 return UNKNOWN;
             }
             ended = c == ';';
+            awaitsAgainst = (awaitsAgainst && !"against".equals(word)) || (c == '(' && "match".equals(previous));
             // The name of a common table expression can have a list of columns.
             namesQuery = expectsQueryName;
             expectsQueryName = !isQualified && ("with".equals(word) || (namesQuery && "recursive".equals(word)));
@@ -106,7 +108,7 @@ public enum SqlEffect {
             isQualified = c == '.';
             at = end;
         }
-        return begun ? READ : UNKNOWN;
+        return begun && !awaitsAgainst ? READ : UNKNOWN;
     }
 
     /** Whether it has several statements, and commits the earlier ones. False if its text cannot be split with certainty. */

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.cache;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -14,7 +15,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +85,7 @@ final class CacheChanges implements JoinedResource {
 
     /** Runs an eviction now, and again after the outcome. */
     void evict(Region region, Object key, Runnable eviction) {
-        evictLater(region, key, eviction);
+        evictLater(region, key, ALL.equals(key) ? region.clear() : region.eviction(key));
         if (runOrIntercept(eviction)) {
             attempt(region, eviction);
         }
@@ -113,13 +117,13 @@ final class CacheChanges implements JoinedResource {
         } else if (isFill) {
             filled(region, key);
         } else {
-            stored(region, key, put);
+            stored(region, key);
         }
     }
 
     /** A lookup has cached its result. */
     void filled(Region region, Object key) {
-        if (!thread.mayHaveWritten()) {
+        if (!thread.mayHaveWritten() && !mayHaveUnflushedChanges()) {
             return;
         }
         if (!ALL.equals(key) && !isFull()) {
@@ -129,8 +133,8 @@ final class CacheChanges implements JoinedResource {
         }
     }
 
-    /** The application has stored a value, possibly ahead of its write. It is stored again only if an earlier change will overwrite it. */
-    void stored(Region region, Object key, Runnable put) {
+    /** The application has stored a value, possibly ahead of its write. If a clear is repeated, the entry is carried across it. */
+    void stored(Region region, Object key) {
         if (isFull()) {
             filled(region, ALL);
             return;
@@ -138,7 +142,13 @@ final class CacheChanges implements JoinedResource {
         for (Change earlier = latest.remove(new Slot(region, key)); earlier != null; earlier = earlier.previous) {
             earlier.isCancelled = true;
         }
-        index(key, add(Kind.PUT, region, hides(region, ALL) ? put : CacheChanges::nothing, region.eviction(key)));
+        AtomicReference<Runnable> restore = new AtomicReference<>(CacheChanges::nothing);
+        Change change = add(
+                Kind.PUT, region, () -> Objects.requireNonNull(restore.get()).run(), region.eviction(key));
+        if (hides(region, ALL)) {
+            change.backup = CallerContext.of(() -> restore.set(region.backup().apply(key)));
+        }
+        index(key, change);
     }
 
     @Override
@@ -152,11 +162,12 @@ final class CacheChanges implements JoinedResource {
 
     @Override
     public void ending() {
-        changes.removeIf(change -> change.isCancelled);
+        boolean hasWritten = thread.mayHaveWritten();
+        changes.removeIf(change -> change.isCancelled || (change.kind == Kind.FILL && !hasWritten));
         if (changes.isEmpty()) {
             return;
         }
-        Completion completion = new Completion(thread.mayHaveWritten());
+        Completion completion = new Completion(hasWritten);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             List<TransactionSynchronization> all =
                     new ArrayList<>(TransactionSynchronizationManager.getSynchronizations());
@@ -165,6 +176,13 @@ final class CacheChanges implements JoinedResource {
         } else { // Spring has given up, so this is a rollback
             completion.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
         }
+    }
+
+    /** A lookup can return a changed entity from the persistence context, before any statement has written it. */
+    private static boolean mayHaveUnflushedChanges() {
+        return !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(HibernateSessions::isPersistenceContext);
     }
 
     private boolean isFull() {
@@ -255,6 +273,7 @@ final class CacheChanges implements JoinedResource {
         @Nullable
         Change previous;
 
+        Runnable backup = CacheChanges::nothing;
         boolean isCancelled;
 
         Change(Kind kind, Region region, int position, Runnable redo, Runnable undo) {
@@ -328,9 +347,14 @@ final class CacheChanges implements JoinedResource {
 
         private void apply(int status) {
             Map<Region, Integer> failures = new HashMap<>();
+            forEachChange(change -> change.backup, failures);
+            forEachChange(change -> correction(change, status), failures);
+        }
+
+        private void forEachChange(Function<Change, Runnable> action, Map<Region, Integer> failures) {
             for (Change change : changes) {
                 if (failures.getOrDefault(change.region, 0) < FAILURES_MAX
-                        && !attempt(change.region, correction(change, status))) {
+                        && !attempt(change.region, action.apply(change))) {
                     failures.merge(change.region, 1, Integer::sum);
                 }
             }

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.cache;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -51,6 +52,11 @@ final class CacheManagerProxies {
         for (Method method : ReflectionUtils.getAllDeclaredMethods(AopUtils.getTargetClass(manager))) {
             if (failsOnProxy(method)) {
                 return untracked(manager, "its method %s is final or private".formatted(method.getName()));
+            }
+        }
+        for (Field field : manager.getClass().getFields()) {
+            if (!Modifier.isStatic(field.getModifiers())) {
+                return untracked(manager, "its field %s is public".formatted(field.getName()));
             }
         }
         ProxyFactory factory = new ProxyFactory(manager);

@@ -2,10 +2,15 @@ package io.distlock.txn.autoconfigure.cache;
 
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One cache of any framework. Identified by its name and storage, because a manager may return a new decorator for each lookup. */
-record Region(String name, Object storage, Consumer<Object> evict, Runnable clear) {
+/**
+ * One cache of any framework. Identified by its name and storage, because a manager may return a new decorator for each lookup.
+ *
+ * @param backup reads an entry, and returns an action that stores it again
+ */
+record Region(String name, Object storage, Consumer<Object> evict, Runnable clear, Function<Object, Runnable> backup) {
 
     Runnable eviction(Object key) {
         return () -> evict.accept(key);

@@ -1,11 +1,13 @@
 package io.distlock.txn.autoconfigure.cache;
 
 import io.distlock.spring.settings.StrictMode;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
@@ -23,7 +25,8 @@ final class TrackedCache implements Cache {
         this.target = target;
         this.isLookup = isLookup;
         this.warnings = warnings;
-        this.region = new Region(target.getName(), storageOf(target), target::evict, target::clear);
+        this.region =
+                new Region(target.getName(), storageOf(target), this::evictAndWait, this::clearAndWait, this::backup);
     }
 
     Cache target() {
@@ -42,7 +45,7 @@ final class TrackedCache implements Cache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        return isHidden(key) ? pending(key) : target.get(key);
+        return isHidden(key) ? privateValue(key) : target.get(key);
     }
 
     @Override
@@ -96,14 +99,14 @@ final class TrackedCache implements Cache {
         ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
         CacheChanges changes = CacheChanges.current(warnings);
         if (changes != null && present == null) {
-            changes.stored(region, key, () -> target.put(key, value));
+            changes.stored(region, key);
         }
         return present;
     }
 
     @Override
     public void evict(Object key) {
-        evictTwice(key, region.eviction(key));
+        evictTwice(key, () -> target.evict(key));
     }
 
     @Override
@@ -151,19 +154,71 @@ final class TrackedCache implements Cache {
         return changes == null ? null : changes.pending(region, key);
     }
 
+    /** A cache with its own loader never misses, so it loads the entry for this read alone. */
+    private @Nullable ValueWrapper privateValue(Object key) {
+        ValueWrapper pending = pending(key);
+        if (pending != null || !mayLoad(region.storage())) {
+            return pending;
+        }
+        target.evictIfPresent(key);
+        ValueWrapper loaded = target.get(key);
+        target.evictIfPresent(key);
+        return loaded;
+    }
+
+    private void evictAndWait(Object key) {
+        target.evict(key);
+        if (isAsynchronous()) {
+            target.evictIfPresent(key);
+        }
+    }
+
+    private void clearAndWait() {
+        target.clear();
+        if (isAsynchronous()) {
+            target.invalidate();
+        }
+    }
+
+    /** Spring Data Redis 4 completes only the immediate variants before it returns. A subclass may still rely on the others. */
+    private boolean isAsynchronous() {
+        return region.storage().getClass().getName().startsWith("org.springframework.data.redis.");
+    }
+
+    private Runnable backup(Object key) {
+        ValueWrapper present = target.get(key);
+        return present == null ? () -> {} : () -> target.put(key, present.get());
+    }
+
+    private static boolean mayLoad(Object storage) {
+        for (Class<?> type = storage.getClass(); type != null; type = type.getSuperclass()) {
+            if (isLoading(type)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Caffeine's and Guava's loading caches, and JCache, which can read through. */
+    private static boolean isLoading(Class<?> type) {
+        return type.getSimpleName().equals("LoadingCache")
+                || type.getName().equals("javax.cache.Cache")
+                || Stream.of(type.getInterfaces()).anyMatch(TrackedCache::isLoading);
+    }
+
     /** Serves one read, with Spring's type checks and exceptions. */
     private Cache privateCopy(Object key) {
         Cache copy = new ConcurrentMapCache("private", new ConcurrentHashMap<>(), true);
-        ValueWrapper pending = pending(key);
-        if (pending != null) {
-            copy.put(key, pending.get());
+        ValueWrapper value = privateValue(key);
+        if (value != null) {
+            copy.put(key, value.get());
         }
         return copy;
     }
 
     private static Object storageOf(Cache cache) {
         try {
-            return cache.getNativeCache();
+            return Objects.requireNonNullElse(cache.getNativeCache(), cache);
         } catch (RuntimeException notImplemented) {
             return cache;
         }

@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.spring.LibraryInternals;
-import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.List;
 import org.apache.commons.logging.LogFactory;
@@ -30,11 +29,9 @@ public final class HibernateSessions {
         }
     }
 
-    /** Does nothing for another JPA provider. */
-    public static void disconnectIfIdle(EntityManager entities) {
-        if (ARE_POSSIBLE) {
-            OfHibernate.disconnectIfIdle(entities);
-        }
+    /** Whether a resource of the thread holds a persistence context. */
+    public static boolean isPersistenceContext(Object resource) {
+        return ARE_POSSIBLE && resource instanceof EntityManagerHolder;
     }
 
     /** Warns if Hibernate is present, but lacks a method that the named class calls. */
@@ -60,15 +57,15 @@ public final class HibernateSessions {
                     TransactionSynchronizationManager.getResourceMap().values())) {
                 if (resource instanceof EntityManagerHolder holder
                         && holder.getEntityManager().isOpen()) {
-                    disconnectIfIdle(holder.getEntityManager());
+                    disconnectIfIdle(holder);
                 }
             }
         }
 
-        private static void disconnectIfIdle(EntityManager entities) {
+        private static void disconnectIfIdle(EntityManagerHolder holder) {
             SharedSessionContractImplementor session;
             try {
-                session = entities.unwrap(SharedSessionContractImplementor.class);
+                session = holder.getEntityManager().unwrap(SharedSessionContractImplementor.class);
             } catch (PersistenceException e) {
                 return; // of somebody else
             }

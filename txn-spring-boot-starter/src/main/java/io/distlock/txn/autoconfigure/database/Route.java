@@ -94,6 +94,11 @@ public final class Route {
         }
     }
 
+    /** Whether the router can no longer select any target for this thread. */
+    public boolean isCleared() {
+        return select(dataSource) == null;
+    }
+
     /** The pool that was selected. */
     public DataSource target() {
         return target;

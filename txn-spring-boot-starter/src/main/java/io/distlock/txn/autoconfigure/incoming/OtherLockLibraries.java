@@ -19,9 +19,9 @@ public final class OtherLockLibraries {
             "com.baomidou.lock.LockTemplate");
 
     /** The lock starter declares it whether or not the application uses it. */
-private static final String OWN_REGISTRY = "distlockLockRegistry";
+    private static final String OWN_REGISTRY = "distlockLockRegistry";
 
-private final ListableBeanFactory beans;
+    private final ListableBeanFactory beans;
     private final AtomicBoolean isChecked = new AtomicBoolean();
 
     public OtherLockLibraries(ListableBeanFactory beans) {
@@ -37,7 +37,7 @@ private final ListableBeanFactory beans;
                 .flatMap(type ->
                         Stream.of(beans.getBeanNamesForType(ClassUtils.resolveClassName(type, null), true, false)))
                 .filter(name -> !name.equals(OWN_REGISTRY))
-.toList();
+                .toList();
         if (!names.isEmpty()) {
             logger.warn(
                     ("This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released"

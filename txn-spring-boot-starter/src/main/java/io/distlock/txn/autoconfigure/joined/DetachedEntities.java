@@ -3,11 +3,16 @@ package io.distlock.txn.autoconfigure.joined;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
@@ -25,19 +30,22 @@ final class DetachedEntities {
 
     private final Map<EntityKey, Snapshot> snapshots = new HashMap<>();
 
-    /** Called after a flush, before the context is cleared. */
+    /** Returns an action for after the flush, which detaches the entities that it did not update. An update replaces the loaded state. */
+    Runnable beforeFlush(EntityManager entities) {
+        Set<Object> states = Collections.newSetFromMap(new IdentityHashMap<>());
+        managedBy(entities).forEach(managed -> states.add(managed.getValue().getLoadedState()));
+        return () -> {
+            List<Map.Entry<Object, EntityEntry>> all = managedBy(entities);
+            all.forEach(this::add);
+            all.stream()
+                    .filter(managed -> states.contains(managed.getValue().getLoadedState()))
+                    .forEach(managed -> entities.detach(managed.getKey()));
+        };
+    }
+
+    /** Called before the context is closed. */
     void addAllOf(EntityManager entities) {
-        contextOf(entities).ifPresent(context -> {
-            for (Map.Entry<Object, EntityEntry> managed : context.reentrantSafeEntityEntries()) {
-                EntityEntry entry = managed.getValue();
-                if (entry.getLoadedState() != null) {
-                    snapshots.put(
-                            entry.getEntityKey(),
-                            new Snapshot(
-                                    managed.getKey(), entry.getPersister(), Arrays.asList(entry.getLoadedState())));
-                }
-            }
-        });
+        managedBy(entities).forEach(this::add);
     }
 
     /** A local transaction has saved or loaded them, so the application does not rely on the earlier context. */
@@ -57,6 +65,31 @@ final class DetachedEntities {
                 .filter(Snapshot::isChanged)
                 .map(snapshot -> snapshot.persister().getEntityName())
                 .findFirst();
+    }
+
+    private void add(Map.Entry<Object, EntityEntry> managed) {
+        EntityEntry entry = managed.getValue();
+        if (entry.getLoadedState() != null) {
+            snapshots.put(
+                    entry.getEntityKey(),
+                    new Snapshot(managed.getKey(), entry.getPersister(), Arrays.asList(entry.getLoadedState())));
+        }
+    }
+
+    /** The tables of a context's entities, in lower case and without their schema. */
+    static Stream<String> tablesOf(EntityManager entities) {
+        return managedBy(entities).stream()
+                .map(managed -> managed.getValue().getPersister())
+                .distinct()
+                .flatMap(persister -> Stream.of(persister.getSynchronizedQuerySpaces()))
+                .map(table -> table.replaceAll(".*\\.|[\"`]", "").toLowerCase(Locale.ROOT));
+    }
+
+    /** Empty for another provider. */
+    static List<Map.Entry<Object, EntityEntry>> managedBy(EntityManager entities) {
+        return contextOf(entities)
+                .map(context -> List.of(context.reentrantSafeEntityEntries()))
+                .orElse(List.of());
     }
 
     private static Optional<PersistenceContext> contextOf(EntityManager entities) {

@@ -61,7 +61,7 @@ public final class JoinedConnectionsAutoConfiguration {
         ManagerSubclass.internals().require(feature);
         RawConnections.internals().require(feature);
         JoinedRouter.internals().require(feature);
-        Callers.hibernateInternals().require(feature);
+        CallStack.hibernateInternals().require(feature);
         LibraryInternals.of("the PostgreSQL driver")
                 .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
                 .require(feature);

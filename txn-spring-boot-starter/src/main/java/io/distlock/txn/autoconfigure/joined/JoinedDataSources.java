@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
@@ -61,6 +62,7 @@ final class JoinedDataSources
     private final Set<DataSource> exempt =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
     private final Map<DelegatingDataSource, String> wrappers = new ConcurrentHashMap<>();
+    private final List<DataSource> routers = new CopyOnWriteArrayList<>();
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
 
     /** Caches {@link #isKnown}, which runs before statements. */
@@ -137,6 +139,11 @@ final class JoinedDataSources
         return result;
     }
 
+    /** What each router selects for this thread. */
+    Stream<Route> currentRoutes() {
+        return routers.stream().flatMap(router -> Stream.ofNullable(Route.current(router)));
+    }
+
     /** Whether it is the pool or router behind a proxy. */
     boolean hasProxy(DataSource dataSource) {
         return replacements.get(dataSource) instanceof TransparentDataSource;
@@ -199,6 +206,7 @@ final class JoinedDataSources
             return wrapper;
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
+            routers.add(dataSource);
             return DataSourceProxies.create(dataSource, null, warnings, JoinedRouter.of(dataSource, name, this));
         }
         if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {

@@ -142,10 +142,15 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         locals.beforeStatement();
     }
 
-@Override
-public void beforeLocalCommit() {
-locals.reportUnobservedManager();
-}
+    @Override
+    public void beforeAutoCommittedWrite(List<String> tables) {
+        locals.beforeAutoCommittedWrite(tables);
+    }
+
+    @Override
+    public void beforeLocalCommit() {
+        locals.reportUnobservedManager();
+    }
 
     @Override
     public Optional<JdbcDecisionLog> logIn(JoinedPool pool) {
@@ -191,12 +196,12 @@ locals.reportUnobservedManager();
 
     @Override
     public boolean isCalledByIsolatedWork() {
-        return !locals.isBeginningJoined() && Callers.includeIsolatedWork();
+        return !locals.isBeginningJoined() && CallStack.includesIsolatedWork();
     }
 
     @Override
     public void closedWithoutCommit(JoinedPool pool) {
-        if (!Callers.includeMyBatis()) {
+        if (!CallStack.includesMyBatis()) {
             setup.warnings().closedWithoutCommit(transaction, pool.participant().name());
         }
     }

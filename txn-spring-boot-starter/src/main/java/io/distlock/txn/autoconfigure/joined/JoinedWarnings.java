@@ -127,6 +127,13 @@ final class JoinedWarnings {
                 "Inject the DataSource bean.");
     }
 
+    void routeOfCallback(Transaction transaction) {
+        difference(
+                transaction,
+                "runs an after-commit callback at its end, when a routing DataSource no longer has the route of the method that registered it.",
+                "If the callback uses the database, pass the routing key in its event and select the route there.");
+    }
+
     void replacedTarget(String name) {
         lenient.report(
                 logger,

@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.database.Route;
+import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -9,8 +11,10 @@ import io.distlock.txn.xa.joined.JoinedWork;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -82,6 +86,8 @@ final class LocalTransactionStack {
     /** The innermost comes first. Spring reports the end of some levels to no method, so completed ones are removed on access. */
     private final Deque<Level> levels = new ArrayDeque<>();
 
+    private final Map<DataSource, Route> routesOfCallbacks = new HashMap<>();
+
     /** The transaction whose manager is obtaining its connection. */
     private @Nullable Kind beginning;
 
@@ -101,8 +107,8 @@ final class LocalTransactionStack {
         this.managers = setup.managers();
         this.dataSources = setup.dataSources();
         this.contexts = HAS_JPA
-                ? Optional.of(new MethodContexts(work::writeCount, (problem, remedy) -> setup.warnings()
-                        .difference(transaction, problem, remedy)))
+                ? Optional.of(new MethodContexts(
+                        work, (problem, remedy) -> setup.warnings().difference(transaction, problem, remedy)))
                 : Optional.empty();
         this.acceptsWork = acceptsWork;
     }
@@ -159,11 +165,23 @@ final class LocalTransactionStack {
 
     /** The before-commit callbacks of a {@code @DistributedTransaction} method are about to run. */
     void beforeDistributedCommit() {
-        contextsOfMethod().ifPresent(MethodContexts::beforeCommit);
+        boolean isVote = transaction instanceof IncomingCall && levels().size() == 1;
+        contextsOfMethod().filter(any -> !isVote).ifPresent(MethodContexts::beforeCommit);
+    }
+
+    void beforeAutoCommittedWrite(List<String> tables) {
+        contextsOfMethod().ifPresent(method -> method.beforeOtherWrite(tables));
     }
 
     /** A user of a pool's proxy must not get the connection that a raw reference has left on the thread. */
     void beforeConnectionLookup(Object pool) {
+        // Its NOT_SUPPORTED leaves no other trace where Spring has synchronization, but no local transaction.
+        if (TransactionSynchronizationManager.isSynchronizationActive()
+                && !isInLocalTransaction()
+                && isJoining()
+                && CallStack.includesUnobservedManager()) {
+            warnings.unobservedManager(transaction);
+        }
         if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder && isRaw(holder)) {
             if (isJoining()) {
                 warnings.rawPool(transaction);
@@ -200,13 +218,16 @@ final class LocalTransactionStack {
     }
 
     Scope beginning(TransactionDefinition definition, Kind ofManager) {
+        if (!definition.isReadOnly()) {
+            contexts.ifPresent(MethodContexts::detach);
+        }
         beginning = kindOf(definition, ofManager);
         return () -> beginning = null;
     }
 
     void entered(DefaultTransactionStatus status, TransactionDefinition definition, Kind ofManager) {
         Kind kind = kindOf(definition, ofManager);
-        if (!definition.isReadOnly()) {
+        if (kind.isIndependent() && !status.hasTransaction()) {
             contexts.ifPresent(MethodContexts::detach);
         }
         if (kind.isIndependent()) {
@@ -238,6 +259,9 @@ final class LocalTransactionStack {
             contexts.ifPresent(MethodContexts::localCommitted);
         }
         scopeOf(status).ifPresent(scope -> {
+            if (!(transaction instanceof IncomingCall) && hasApplicationCallbacks()) { // a call warns of any route
+                dataSources.currentRoutes().forEach(route -> routesOfCallbacks.putIfAbsent(route.target(), route));
+            }
             scope.committed();
             listeners.stream()
                     .filter(listener -> !status.isReadOnly() && actsAfterCommit(listener))
@@ -252,6 +276,11 @@ final class LocalTransactionStack {
 
     /** The distributed transaction is about to end. */
     void ending() {
+        if (routesOfCallbacks.values().stream()
+                .anyMatch(route -> route.changedTarget().isPresent() || route.isCleared())) {
+            warnings.routeOfCallback(transaction);
+        }
+        contexts.ifPresent(MethodContexts::detach);
         if (HAS_JPA && work.hasWritten()) {
             for (PlatformTransactionManager manager : managers.joining()) {
                 JpaWork.cacheEviction(manager).ifPresent(eviction -> {
@@ -297,11 +326,31 @@ final class LocalTransactionStack {
         return false;
     }
 
+    private boolean isInLocalTransaction() {
+        for (Level level : levels()) {
+            if (level.kind() == Kind.JOINED
+                    && level.status() != null
+                    && level.status().hasTransaction()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isInnermostSuspended() {
         Level innermost = levels().peek();
         return innermost != null
                 && innermost.scope() != null
                 && innermost.scope().isSuspended();
+    }
+
+    private static boolean hasApplicationCallbacks() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(one -> !(one instanceof JoinedScope)
+                                && !(one instanceof CacheCallback)
+                                && SynchronizationKind.of(one).runsApplicationCode()
+                                && Synchronizations.followsOutcome(one));
     }
 
     /** Those of distlock know which commits are deferred. */

@@ -1,19 +1,19 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.xa.joined.JoinedWork;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.dao.DataAccessException;
@@ -28,7 +28,7 @@ import org.springframework.util.ClassUtils;
 /**
  * The persistence contexts that a {@code @DistributedTransaction} method uses outside any local transaction. Their changes are written before
  * each local transaction and after the before-commit callbacks. Local transactions keep their own contexts, so they never get an outdated
- * entity. A context that has stored a change stays open until a local transaction begins that can write. Only loaded if Spring ORM is present.
+ * entity. Entities with a stored change stay managed, off the thread, until other work may have written. Only loaded if Spring ORM is present.
  * Confined to the thread of the transaction.
  */
 final class MethodContexts {
@@ -38,20 +38,23 @@ final class MethodContexts {
     private static final String REMEDY =
             "Add @Transactional to the method, or change entities only inside @Transactional methods.";
 
-    private final IntSupplier writeCount;
+    private final JoinedWork work;
     private final BiConsumer<String, String> warnings;
     private final Optional<DetachedEntities> detached =
             HAS_HIBERNATE ? Optional.of(new DetachedEntities()) : Optional.empty();
     private final Map<EntityManagerHolder, RoutedContexts> routed = new HashMap<>();
-    private final Set<EntityManagerHolder> writing = new HashSet<>();
+    private final Set<EntityManager> retained = new LinkedHashSet<>();
+
+    /** The number of changes after the last flush. */
+    private int flushedAt;
 
     /** Whether a change was stored that no local transaction has committed since. */
     private boolean hasUnconfirmedChange;
 
     private boolean hasRejectedChange;
 
-    MethodContexts(IntSupplier writeCount, BiConsumer<String, String> warnings) {
-        this.writeCount = writeCount;
+    MethodContexts(JoinedWork work, BiConsumer<String, String> warnings) {
+        this.work = work;
         this.warnings = warnings;
     }
 
@@ -59,26 +62,36 @@ final class MethodContexts {
     void followRoutes() {
         for (TransactionSynchronization context : TransactionSynchronizationManager.getSynchronizations()) {
             if (HAS_HIBERNATE && isOwnedByMethod(context)) {
-                routed.computeIfAbsent(holderOf(context), RoutedContexts::install);
+                routed.computeIfAbsent(holderOf(context), holder -> RoutedContexts.install(holder, this::unknownRoute));
             }
         }
     }
 
     /** Called before a local transaction. Spring would hide an open-in-view context from it while that is synchronized. */
     void flush() {
-        flushAndClose(context -> !isOwnedByMethod(context) || !writing.contains(holderOf(context)));
+        flushAndRemove(context -> true);
     }
 
-    /** A local transaction has begun that may change the same rows. */
+    /** Ends the retained contexts, because other work may change their rows, or the transaction ends. */
     void detach() {
-        for (EntityManagerHolder holder : writing) {
-            for (EntityManager entities : entitiesOf(holder)) {
-                detached.ifPresent(known -> known.addAllOf(entities));
-                entities.clear();
-                HibernateSessions.disconnectIfIdle(entities);
-            }
+        for (EntityManager entities : retained) {
+            detached.ifPresent(known -> known.addAllOf(entities));
+            EntityManagerFactoryUtils.closeEntityManager(entities);
         }
-        writing.clear();
+        retained.clear();
+    }
+
+    /** Without a transaction, the next query would return a new entity with the change. */
+    void beforeOtherWrite(List<String> tables) {
+        TransactionSynchronizationManager.getSynchronizations().stream()
+                .filter(context -> HAS_HIBERNATE && !tables.isEmpty() && isOwnedByMethod(context))
+                .flatMap(context -> entitiesOf(holderOf(context)).stream())
+                .flatMap(entities -> DetachedEntities.tablesOf(entities).filter(tables::contains))
+                .findFirst()
+                .ifPresent(table -> warnings.accept(
+                        "changes table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated entity, which can overwrite the change."
+                                .formatted(table),
+                        "Run the SQL in a @Transactional method."));
     }
 
     void localCommitted() {
@@ -92,11 +105,12 @@ final class MethodContexts {
 
     /** Flushes for the SQL of the before-commit callbacks, and again for their entities. */
     void beforeCommit() {
-        flushAndClose(context -> !SynchronizationKind.PERSISTENCE_CONTEXT.matches(context));
+        flushAndRemove(context -> !SynchronizationKind.PERSISTENCE_CONTEXT.matches(context));
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void beforeCommit(boolean readOnly) {
-                flushAndClose(context -> true);
+                flushAndRemove(context -> true);
+                detach();
                 report();
             }
         });
@@ -115,25 +129,59 @@ final class MethodContexts {
                         REMEDY));
     }
 
-    private void flushAndClose(Predicate<TransactionSynchronization> closes) {
+    private void unknownRoute() {
+        warnings.accept(
+                "persists a JPA entity outside any local transaction, before its first statement. The entity is stored with the route of"
+                        + " that statement, even if another was selected for it.",
+                "Persist it in a @Transactional method.");
+    }
+
+    private void flushAndRemove(Predicate<TransactionSynchronization> removes) {
+        List<EntityManager> written = new ArrayList<>();
         for (TransactionSynchronization context : TransactionSynchronizationManager.getSynchronizations()) {
             if (isContext(context)) {
-                int before = writeCount.getAsInt();
-                entitiesOf(holderOf(context)).forEach(MethodContexts::commit);
-                if (writeCount.getAsInt() != before) {
-                    hasUnconfirmedChange = true;
-                    if (isOwnedByMethod(context)) {
-                        writing.add(holderOf(context));
+                for (EntityManager entities : entitiesOf(holderOf(context))) {
+                    Optional<Runnable> detachUnchanged = detached.filter(
+                                    any -> isOwnedByMethod(context) && removes.test(context))
+                            .map(known -> known.beforeFlush(entities));
+                    if (write(entities) && detachUnchanged.isPresent()) {
+                        detachUnchanged.get().run();
+                        written.add(entities);
                     }
                 }
             }
         }
-        List<TransactionSynchronization> closed = Synchronizations.take(one -> isContext(one) && closes.test(one));
-        for (TransactionSynchronization context : closed) {
-            writing.remove(holderOf(context));
-            Optional.ofNullable(routed.remove(holderOf(context))).ifPresent(RoutedContexts::uninstall);
+        if (work.changeCount() == flushedAt) {
+            retained.forEach(this::write);
+        } else {
+            detach();
         }
-        Synchronizations.release(closed);
+        retained.addAll(written);
+        Synchronizations.take(one -> isContext(one) && removes.test(one)).forEach(this::remove);
+        flushedAt = work.changeCount();
+    }
+
+    /** Returns whether it had changes. */
+    private boolean write(EntityManager entities) {
+        int before = work.writeCount();
+        commit(entities);
+        boolean hasWritten = work.writeCount() != before;
+        hasUnconfirmedChange |= hasWritten;
+        return hasWritten;
+    }
+
+    private void remove(TransactionSynchronization context) {
+        List<EntityManager> all = entitiesOf(holderOf(context));
+        Optional.ofNullable(routed.remove(holderOf(context))).ifPresent(RoutedContexts::uninstall);
+        if (retained.contains(holderOf(context).getEntityManager())) {
+            context.suspend();
+        } else {
+            Synchronizations.release(List.of(context));
+        }
+        all.stream()
+                .skip(1)
+                .filter(entities -> !retained.contains(entities))
+                .forEach(EntityManagerFactoryUtils::closeEntityManager);
     }
 
     private List<EntityManager> entitiesOf(EntityManagerHolder holder) {

@@ -4,11 +4,13 @@ import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +41,12 @@ final class RoutedContexts extends EntityManagerHolder implements TransactionSyn
         this.factory = factory;
     }
 
-    /** Leaves Spring's holder in place if there are neither routes nor tenants. */
-    static RoutedContexts install(EntityManagerHolder original) {
+    /**
+     * Leaves Spring's holder in place if there are neither routes nor tenants.
+     *
+     * @param unknownRoute called if the context already has entities, whose route was not observed
+     */
+    static RoutedContexts install(EntityManagerHolder original, Runnable unknownRoute) {
         EntityManagerFactory factory = TransactionSynchronizationManager.getResourceMap().entrySet().stream()
                 .filter(resource ->
                         resource.getValue().equals(original) && resource.getKey() instanceof EntityManagerFactory)
@@ -51,6 +57,9 @@ final class RoutedContexts extends EntityManagerHolder implements TransactionSyn
         Key key = routed.currentKey();
         routed.contexts.put(key, routed.first);
         if (!key.equals(UNROUTED)) {
+            if (key.pool() != null && !DetachedEntities.managedBy(routed.first).isEmpty()) {
+                unknownRoute.run();
+            }
             routed.setSynchronizedWithTransaction(true);
             routed.resume();
             TransactionSynchronizationManager.registerSynchronization(routed);
@@ -62,18 +71,23 @@ final class RoutedContexts extends EntityManagerHolder implements TransactionSyn
         return contexts.values().stream();
     }
 
-    /** Spring's synchronization unbinds the holder, and closes the first context. */
+    /** The caller unbinds the holder, and closes the contexts. */
     void uninstall() {
-        Synchronizations.release(Synchronizations.take(this::equals));
+        var unused = Synchronizations.take(this::equals);
     }
 
     @Override
     public EntityManager getEntityManager() {
         Key key = currentKey();
-        return key.equals(UNROUTED)
-                ? first
-                : contexts.computeIfAbsent(
-                        key, any -> Objects.requireNonNull(factory).createEntityManager());
+        EntityManager entities = key.equals(UNROUTED) ? first : contexts.get(key);
+        if (entities == null) {
+            entities = Objects.requireNonNull(factory).createEntityManager();
+            contexts.put(key, entities);
+            if (key.pool() != null && entities.getDelegate() instanceof Session session) {
+                session.doWork(Connection::getMetaData); // takes its connection while the route is selected
+            }
+        }
+        return entities;
     }
 
     /** Spring has just bound its own holder again. */

@@ -5,15 +5,18 @@ import io.distlock.txn.autoconfigure.synchronization.ThreadLocalScan.Use;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,7 @@ final class CallbackThreadLocals {
 
     private final Map<ThreadLocal<@Nullable Object>, @Nullable Object> values = new HashMap<>();
 
-    private final Set<Field> moved = new HashSet<>();
+    private final Set<ThreadLocal<?>> moved = new HashSet<>();
 
     /** With the callback that uses each. */
     private final Map<Field, Class<?>> unsafe = new HashMap<>();
@@ -52,7 +55,7 @@ final class CallbackThreadLocals {
     static CallbackThreadLocals take(List<TransactionSynchronization> synchronizations) {
         CallbackThreadLocals taken = new CallbackThreadLocals();
         synchronizations.forEach(taken::inspect);
-        taken.unsafe.keySet().removeAll(taken.moved);
+
         taken.unsafe.forEach(CallbackThreadLocals::warn);
         return taken;
     }
@@ -81,40 +84,67 @@ final class CallbackThreadLocals {
     private void inspect(TransactionSynchronization synchronization) {
         if (SynchronizationKind.EVENT_LISTENER.matches(synchronization)) {
             SpringInternals.listenerMethodOf(synchronization)
-                    .ifPresent(method -> take(method.getDeclaringClass(), Pattern.quote(method.getName()), List.of()));
+                    .ifPresent(method ->
+                            take(method.getDeclaringClass(), Pattern.quote(method.getName()), List.of(), false));
         } else if (ThreadLocalScan.isOfApplication(synchronization.getClass())) {
             List<Object> reachable = withFields(synchronization);
-            take(ClassUtils.getUserClass(synchronization), "afterCommit|afterCompletion", reachable);
+            take(ClassUtils.getUserClass(synchronization), "afterCommit|afterCompletion", reachable, true);
             reachable.stream().filter(one -> one.getClass().isHidden()).forEach(this::inspectLambda);
         }
     }
 
-    private void take(Class<?> callback, String methods, List<Object> owners) {
+    /** @param alwaysRuns false for a listener, which depends on its phase and condition */
+    private void take(Class<?> callback, String methods, List<Object> owners, boolean alwaysRuns) {
         scan(callback, methods).forEach((field, use) -> {
             ThreadLocal<@Nullable Object> local = resolve(field, owners);
-            if (local != null && !values.containsKey(local)) {
-                Object value = local.get();
-                // A mutable value that stays on this thread cannot be shared with another.
-                if (use == Use.RESET || value == null || isImmutable(value)) {
-                    values.put(local, value);
-                }
-            }
-            if (local != null && use == Use.RESET) {
-                local.remove();
-                moved.add(field);
-            } else if (local == null || (use == Use.CHANGE && local.get() != null) || !values.containsKey(local)) {
+            if (local == null) {
                 unsafe.put(field, callback);
+                return;
+            }
+            if (moved.contains(local)) {
+                return;
+            }
+            Object value = local.get();
+            boolean resets = use == Use.RESET || use == Use.MAY_RESET;
+            boolean moves = (use == Use.RESET && alwaysRuns)
+                    || (resets && ThreadLocalScan.isOwn(field, callback) && isBookkeeping(value));
+            // A mutable value that stays on this thread cannot be shared with another.
+            boolean isCopied = use == Use.READ && (value == null || isImmutable(value));
+            if (moves || isCopied) {
+                values.put(local, value);
+            } else if (value != null) {
+                unsafe.put(field, callback);
+            }
+            if (moves) {
+                local.remove();
+                moved.add(local);
+                unsafe.remove(field);
             }
         });
     }
 
+    /** Unlike a tenant or user, pending actions and a "registered" flag are of no use to the rest of the request. */
+    private static boolean isBookkeeping(@Nullable Object value) {
+        return value instanceof Collection || value instanceof Map || Objects.equals(value, true);
+    }
+
     /** The class of a lambda does not reveal which method it runs, so a use by any lambda of its host is reported. */
     private void inspectLambda(Object lambda) {
-        Class<?> host = lambda.getClass().getNestHost();
+        String name = lambda.getClass().getName();
+        Class<?> nestHost = lambda.getClass().getNestHost();
+        Class<?> host = Stream.of(nestHost.getNestMembers())
+                .filter(member -> name.startsWith(member.getName() + "$$Lambda"))
+                .findFirst()
+                .orElse(nestHost);
         scan(host, "lambda\\$.*").forEach((field, use) -> {
             ThreadLocal<@Nullable Object> local = resolve(field, withFields(lambda));
-            if (use != Use.READ && (local == null || local.get() != null)) {
+            if (use != Use.READ && (local == null || (!moved.contains(local) && local.get() != null))) {
                 unsafe.put(field, host);
+            } else if (local != null
+                    && !moved.contains(local)
+                    && local.get() != null
+                    && isImmutable(Objects.requireNonNull(local.get()))) {
+                values.put(local, local.get());
             }
         });
     }

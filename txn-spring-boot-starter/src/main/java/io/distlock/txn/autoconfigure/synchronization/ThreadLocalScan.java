@@ -34,9 +34,11 @@ final class ThreadLocalScan {
     /** Each use overrides the earlier ones. */
     enum Use {
         READ,
-        /** The callback cleans it up for the next transaction of the thread. */
+        /** The callback empties it, sets a constant, or removes it on some paths. */
+        MAY_RESET,
+        /** It always removes it. */
         RESET,
-        /** It sets other values, or removes one that other code may still need. */
+        /** It sets other values. */
         CHANGE
     }
 
@@ -112,8 +114,8 @@ final class ThreadLocalScan {
         }
     }
 
-    /** Whether the callback's class, a superclass or a class of the same source file declares it. */
-    private boolean isOwn(Field field) {
+    /** Whether the callback's class, a superclass or a class of the same source file declares the field. */
+    static boolean isOwn(Field field, Class<?> callback) {
         return field.getDeclaringClass().isAssignableFrom(callback)
                 || outermost(field.getDeclaringClass()).equals(outermost(callback));
     }
@@ -132,6 +134,8 @@ final class ThreadLocalScan {
         private @Nullable Field loaded;
         private boolean hasLoadedVariable;
 
+        private boolean mayHaveLeft;
+
         Code(int depth, boolean isCalledConditionally) {
             super(SpringAsmInfo.ASM_VERSION);
             this.depth = depth;
@@ -146,6 +150,7 @@ final class ThreadLocalScan {
             if (field != null && ThreadLocal.class.isAssignableFrom(field.getType())) {
                 loaded = field;
                 hasLoadedVariable = false;
+
                 record(field, Use.READ);
             }
         }
@@ -157,9 +162,22 @@ final class ThreadLocalScan {
 
         @Override
         public void visitJumpInsn(int opcode, Label target) {
-            if (opcode != Opcodes.GOTO) {
-                conditionalTargets.add(target);
-            }
+            conditionalTargets.add(target);
+        }
+
+        @Override
+        public void visitTableSwitchInsn(int min, int max, Label fallback, Label... labels) {
+            mayHaveLeft = true;
+        }
+
+        @Override
+        public void visitLookupSwitchInsn(Label fallback, int[] keys, Label[] labels) {
+            mayHaveLeft = true;
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            mayHaveLeft |= opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN;
         }
 
         @Override
@@ -172,21 +190,21 @@ final class ThreadLocalScan {
             if (loaded != null) {
                 classify(loaded, owner, name);
             }
-            follow(owner, name, descriptor);
+            follow(owner, name, descriptor, isConditional());
         }
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {
                 if (argument instanceof Handle lambda) {
-                    follow(lambda.getOwner(), lambda.getName(), lambda.getDesc());
+                    follow(lambda.getOwner(), lambda.getName(), lambda.getDesc(), true);
                 }
             }
         }
 
         /** Whether a condition can skip the current instruction. */
         private boolean isConditional() {
-            return isCalledConditionally || !passed.containsAll(conditionalTargets);
+            return isCalledConditionally || mayHaveLeft || !passed.containsAll(conditionalTargets);
         }
 
         private void classify(Field field, String owner, String method) {
@@ -194,21 +212,21 @@ final class ThreadLocalScan {
             boolean isOnContent = owner.startsWith("java/util/");
             if ((isOnField && method.equals("set") && hasLoadedVariable) || (isOnContent && method.equals("push"))) {
                 record(field, Use.CHANGE);
-            } else if ((isOnField && method.matches("set|remove")) || (isOnContent && method.equals("clear"))) {
-                record(field, isOwn(field) || !isConditional() ? Use.RESET : Use.CHANGE);
-            } else if (isOnContent && method.matches("poll.*|pop|remove.*")) {
-                record(field, isOwn(field) && !owner.endsWith("Map") ? Use.RESET : Use.CHANGE);
+            } else if (isOnField && method.matches("set|remove")) {
+                record(field, method.equals("remove") && !isConditional() ? Use.RESET : Use.MAY_RESET);
+            } else if (isOnContent && method.matches("clear|poll.*|pop")) {
+                record(field, Use.MAY_RESET);
             }
         }
 
-        private void follow(String owner, String name, String descriptor) {
+        private void follow(String owner, String name, String descriptor, boolean isConditional) {
             if (depth < DEPTH_MAX && visited.size() < METHODS_MAX) {
                 load(owner)
                         .ifPresent(type -> scan(
                                 type.isAssignableFrom(callback) ? callback : type,
                                 (found, signature) -> found.equals(name) && signature.equals(descriptor),
                                 depth + 1,
-                                isConditional()));
+                                isConditional));
             }
         }
     }

@@ -1,7 +1,5 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
@@ -22,6 +20,8 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -163,13 +163,14 @@ class JoinedDataSourcesTests {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void rawReferenceToAPoolTakesPartInLocalTransactions(boolean isFinalClass) {
-DataSource pool = isFinalClass ? east : new Wrapper(east);
+    @ValueSource(booleans = {true, false})
+    void rawReferenceToAPoolTakesPartInLocalTransactions(boolean isFinalClass) {
+        DataSource pool = isFinalClass ? east : new Wrapper(east);
 
-service.withBean("dataSource", DataSource.class, () -> pool).run(context -> {
-new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class))).executeWithoutResult(status -> {
-insert(pool, "a");
+        service.withBean("dataSource", DataSource.class, () -> pool).run(context -> {
+            new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)))
+                    .executeWithoutResult(status -> {
+                        insert(pool, "a");
                         status.setRollbackOnly();
                     });
 
@@ -254,7 +255,9 @@ insert(pool, "a");
                     notes(context.getBean("reader", DataSource.class));
                 }));
 
-        assertThat(output).contains("reads table 'note' through 'reader'").doesNotContain("through 'other'");
+        assertThat(output)
+                .contains("reads table 'note' through 'order:reader'")
+                .doesNotContain("through 'order:other'");
     }
 
     @Test
@@ -267,7 +270,7 @@ insert(pool, "a");
                 .run(context -> commit(context, () -> insert(context.getBean(DataSource.class), "a")));
 
         assertThat(notes(east)).containsExactly("a");
-        assertThat(output).contains("closes a connection of 'dataSource' without committing");
+        assertThat(output).contains("closes a connection of 'order:dataSource' without committing");
     }
 
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {

@@ -33,6 +33,7 @@ class MethodContextsTests {
     private final DataSource east = accountOf("open");
     private final DataSource west = accountOf("western");
     private final Router router = new Router(east, west);
+    private final JdbcTemplate jdbc = new JdbcTemplate(router);
 
     @Test
     void changesOnBothSidesOfAReadOnlyTransactionAreStored(CapturedOutput output) {
@@ -91,14 +92,12 @@ class MethodContextsTests {
 
     @Test
     void entityOfABeforeCommitCallbackIsStored() {
-        Account added = new Account();
-        added.state = "added";
 
         inTransaction((entities, local) ->
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void beforeCommit(boolean readOnly) {
-                        entities.persist(added);
+                        entities.persist(added());
                     }
                 }));
 
@@ -120,9 +119,96 @@ class MethodContextsTests {
         assertThat(accounts(west)).containsExactly("western 2");
     }
 
+    @Test
+    void jdbcUpdateAfterAReadOnlyTransactionIsKept() {
+        inTransaction((entities, local) -> {
+            query(entities).state = "checked";
+            local.setReadOnly(true);
+            local.executeWithoutResult(status -> query(entities));
+            jdbc.update("UPDATE account SET balance = balance - 30");
+            query(entities).state = "paid";
+        });
+
+        assertThat(accounts(east)).containsExactly("paid 70");
+    }
+
+    @Test
+    void unchangedEntityIsDetachedByAReadOnlyTransaction() {
+        new JdbcTemplate(east).update("INSERT INTO account VALUES (2, 5, 'secret')");
+        inTransaction((entities, local) -> {
+            Account shown = entities.find(Account.class, 2);
+            query(entities).balance = 70;
+            local.setReadOnly(true);
+            local.executeWithoutResult(status -> query(entities));
+            shown.state = "***";
+        });
+
+        assertThat(accounts(east)).containsExactly("open 70", "secret 5");
+    }
+
+    @Test
+    void persistFollowsTheSecondRoute() {
+        inTransaction((entities, local) -> {
+            query(entities);
+            router.select("west");
+            entities.persist(added());
+            router.select("east");
+        });
+
+        assertThat(accounts(west)).contains("added 0");
+    }
+
+    @Test
+    void persistBeforeTheFirstStatementIsReported(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            entities.persist(added());
+            router.select("west");
+            query(entities);
+            router.select("east");
+        });
+
+        assertThat(output).contains("is stored with the route of that statement");
+    }
+
+    @Test
+    void sqlUpdateOfAManagedEntityIsReported(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            query(entities);
+            jdbc.update("UPDATE note SET name = 'a'");
+            jdbc.update("UPDATE account SET balance = 1");
+        });
+
+        assertThat(output).contains("changes table 'account' with SQL").doesNotContain("table 'note'");
+    }
+
+    @Test
+    void callbackThatLosesItsRouteIsReported(CapturedOutput output) {
+        for (String routeAtEnd : List.of("west", "east")) {
+            assertThat(output).doesNotContain("no longer has the route");
+            inTransaction((entities, local) -> {
+                router.select("west");
+                local.executeWithoutResult(status ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {}
+                        }));
+                router.select(routeAtEnd);
+            });
+        }
+
+        assertThat(output).contains("no longer has the route");
+    }
+
+    private static Account added() {
+        Account added = new Account();
+        added.state = "added";
+        return added;
+    }
+
     private void inTransaction(BiConsumer<EntityManager, TransactionTemplate> method) {
         JoinedApplication.runner()
                 .withBean("router", DataSource.class, () -> router, definition -> definition.setPrimary(true))
+                .withBean(JdbcTemplate.class, () -> jdbc)
                 .withUserConfiguration(OpenInViewTests.Accounts.class)
                 .run(context -> commit(
                         context,
@@ -134,7 +220,8 @@ class MethodContextsTests {
     }
 
     private static Account query(EntityManager entities) {
-        return entities.createQuery("SELECT a FROM account a", Account.class).getSingleResult();
+        return entities.createQuery("SELECT a FROM account a WHERE a.id = 1", Account.class)
+                .getSingleResult();
     }
 
     private static DataSource accountOf(String state) {

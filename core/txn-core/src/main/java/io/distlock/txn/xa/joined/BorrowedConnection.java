@@ -61,10 +61,14 @@ final class BorrowedConnection {
         return namespace.wasChanged() || state.wasChanged();
     }
 
-    /** PostgreSQL undoes changes to the session with a rollback. */
-    void mayHaveRolledBack() {
+    /**
+     * PostgreSQL undoes changes to the session with a rollback.
+     *
+     * @param since the {@linkplain SessionState#version version} at the start of the work that was undone
+     */
+    void rolledBack(int since) {
         namespace.mayHaveRolledBack();
-        state.mayHaveRolledBack();
+        state.rolledBack(since);
     }
 
     boolean originalAutoCommit() {

@@ -39,6 +39,10 @@ final class HandleSession {
         this.hasInherited = !inherited.isEmpty();
     }
 
+    boolean hasValues() {
+        return !values.isEmpty();
+    }
+
     boolean hasInherited() {
         return hasInherited;
     }
@@ -46,6 +50,11 @@ final class HandleSession {
     /** Called before each use of a connection. */
     void enter(BorrowedConnection connection) throws SQLException {
         connection.state().select(values);
+        if (connection.state().hasReplacedLocalSetting()) {
+            context.warn(
+                    "changes one setting with both SET and SET LOCAL. Its connections share a session, so the local value can end early.",
+                    "Use only one of the two statements for that setting.");
+        }
         if (connection.namespace().wasChanged() && connection.state().hasNamespace()) {
             connection.state().markUnknown();
             context.warn(

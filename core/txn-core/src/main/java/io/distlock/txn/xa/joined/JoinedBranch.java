@@ -51,6 +51,7 @@ final class JoinedBranch {
     private final PlainSession session;
     private final BranchConnection connection;
     private final Set<LocalTransaction> open = new HashSet<>();
+    private final Set<String> functions = new HashSet<>();
     private final Map<SessionVariable, Optional<Object>> inheritedVariables = new LinkedHashMap<>();
 
     /** Null if the branch records the decision. */
@@ -70,7 +71,8 @@ final class JoinedBranch {
 
     private int writeCount;
     private boolean hasRead;
-    private boolean wasRestartSkipped;
+    private int changeCount;
+    private int versionAtStart;
     private boolean hasOldSnapshot;
     private boolean isRolledBackByDatabase;
 
@@ -146,6 +148,10 @@ final class JoinedBranch {
         return writeCount;
     }
 
+    int changeCount() {
+        return changeCount;
+    }
+
     /** What closed handles have set with SQL. */
     Map<SessionVariable, Optional<Object>> inheritedVariables() {
         return inheritedVariables;
@@ -208,10 +214,7 @@ final class JoinedBranch {
         requireUsable();
         connection.requireSameSession(work, work.transaction());
         session.work().requireOpen();
-        if (wasRestartSkipped && changes == 0 && text.configuresTransaction()) {
-            restart(true, borrowed.isolation());
-        }
-        wasRestartSkipped = false;
+
         warnOfDifferences(local, text);
         boolean wasEmpty = isEmpty();
         count(local, text);
@@ -250,10 +253,15 @@ final class JoinedBranch {
         count(local, new StatementText(SqlEffect.UNKNOWN, ""));
     }
 
-    /** Called once the application has finished, before the vote. */
-    void verifyAtEnd() {
+    /** @param isVoting whether the vote follows, so that the check of an empty branch can end its transaction too */
+    void verifyAtEnd(boolean isVoting) {
         try {
-            if (!isEnded() && work.transaction().rollbackCause().isEmpty()) {
+            if (isEnded() || work.transaction().rollbackCause().isPresent()) {
+                return;
+            }
+            if (isVoting && !hasWork()) {
+                verifyEmpty();
+            } else {
                 verify();
             }
         } catch (SQLException e) {
@@ -280,7 +288,7 @@ final class JoinedBranch {
 
     void rolledBackToSavepoint() {
         connection.lockWait().rolledBackToSavepoint();
-        borrowed.mayHaveRolledBack();
+        borrowed.namespace().mayHaveRolledBack();
     }
 
     void requireCompleted() {
@@ -295,7 +303,11 @@ final class JoinedBranch {
         hasRead |= text.effect() != SqlEffect.WRITE;
         if (text.effect() != SqlEffect.READ) {
             hasCertainWork = (hasCertainWork && hasWork()) || !text.isPlainQuery();
+            if (!hasCertainWork) {
+                functions.addAll(text.functions());
+            }
             changes++;
+            changeCount++;
             writeCount += text.effect() == SqlEffect.WRITE ? 1 : 0;
             if (local != null) {
                 local.ownChanges++;
@@ -332,7 +344,7 @@ final class JoinedBranch {
     private void verify() throws SQLException {
         if (isUnverified && !(hasWork() && hasCertainWork)) {
             isUnverified = false;
-            session.work().hasWritten().ifPresent(hasWritten -> {
+            session.work().hasWritten(functions).ifPresent(hasWritten -> {
                 changes = hasWritten ? Math.max(changes, 1) : 0;
                 hasCertainWork = hasWritten;
             });
@@ -341,19 +353,26 @@ final class JoinedBranch {
 
     /** Gives the next statement a new snapshot and an isolation level, unless the branch has work. */
     private void renew(@Nullable Integer isolation) throws SQLException {
-        verify();
         if (hasWork()) {
-            return;
-        }
-        // Each statement has a new snapshot at this level, so the question above replaces the round trip of a restart.
-        if (session.isPostgres()
-                && canCommit()
-                && Objects.equals(isolation, borrowed.isolation())
-                && isolation() <= Connection.TRANSACTION_READ_COMMITTED) {
-            wasRestartSkipped = true;
-            hasOldSnapshot = false;
+            verify();
         } else {
+            verifyEmpty();
+        }
+        if (!hasWork()) {
             restart(canCommit(), isolation);
+        }
+    }
+
+    private void verifyEmpty() throws SQLException {
+        try {
+            if (isUnverified && !session.work().confirmEmpty()) {
+                changes = 1;
+                hasCertainWork = true;
+            }
+            isUnverified = false;
+        } catch (SQLException e) {
+            lose("The work in '%s' cannot be ended separately", e);
+            throw e;
         }
     }
 
@@ -425,6 +444,11 @@ final class JoinedBranch {
             throw failure;
         }
         rolledBackToSavepoint();
+        if (!commit) {
+            borrowed.rolledBack(versionAtStart);
+        }
+        versionAtStart = borrowed.state().version();
+        functions.clear();
         changes = 0;
         isUnverified = false;
         hasRead = false;
@@ -477,6 +501,7 @@ final class JoinedBranch {
 
         private final @Nullable Savepoint savepoint;
         private final int changesBefore = changes;
+        private final int versionBefore = borrowed.state().version();
         private final LocalSettings settings = new LocalSettings();
         private final Set<String> tables = new HashSet<>();
 
@@ -525,6 +550,7 @@ final class JoinedBranch {
                 borrowed.connection().rollback(start);
                 borrowed.connection().releaseSavepoint(start);
                 rolledBackToSavepoint();
+                borrowed.rolledBack(versionBefore);
                 changes = changesBefore;
             } catch (SQLException e) {
                 lose("A local transaction of '%s' cannot be rolled back separately", e);

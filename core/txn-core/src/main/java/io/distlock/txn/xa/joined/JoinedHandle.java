@@ -64,6 +64,7 @@ final class JoinedHandle implements InvocationHandler {
     private @Nullable BorrowedConnection own;
     private @Nullable BorrowedConnection configured;
     private boolean hasOwnTransaction;
+    private int ownVersion;
     private boolean hasIndependentWork;
     private @Nullable ConnectionLockWait ownLockWait;
     private JoinedBranch.@Nullable LocalTransaction local;
@@ -191,6 +192,7 @@ final class JoinedHandle implements InvocationHandler {
         }
         boolean writes = effect == SqlEffect.WRITE || !text.writtenTables().isEmpty();
         if (writes && autoCommit) {
+            work.context().beforeAutoCommittedWrite(text.readTables());
             warnIfInsideOtherTransaction();
         }
         hasLocalWrites |= writes && !autoCommit;
@@ -321,6 +323,11 @@ final class JoinedHandle implements InvocationHandler {
     private BorrowedConnection beginOnOwn() throws Throwable {
         BorrowedConnection connection = configure(own());
         if (!hasOwnTransaction) {
+            if (session.hasValues() && connection.isPostgres()) {
+                connection.setAutoCommit(true); // setting them must not take the transaction's snapshot
+                session.enter(connection);
+            }
+            ownVersion = connection.state().version();
             connection.setIsolation(isolation);
             connection.setReadOnly(readOnly);
             connection.setAutoCommit(autoCommit);
@@ -447,9 +454,9 @@ final class JoinedHandle implements InvocationHandler {
 
     /** A lazy proxy obtains the handle after its transaction began, so only the commit shows where its work belonged. */
     private void commit() throws SQLException {
-if (role.get() != Role.ISOLATED) {
-work.context().beforeLocalCommit();
-}
+        if (role.get() != Role.ISOLATED) {
+            work.context().beforeLocalCommit();
+        }
         if (hasIndependentWork && isJoining()) {
             work.context().independentWorkCommits(pool);
         }
@@ -491,7 +498,7 @@ work.context().beforeLocalCommit();
                 connection.commit();
             } else {
                 connection.rollback();
-                own().mayHaveRolledBack();
+                own().rolledBack(ownVersion);
             }
         }
     }

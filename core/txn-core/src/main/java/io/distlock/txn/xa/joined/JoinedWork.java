@@ -39,8 +39,11 @@ public final class JoinedWork {
         /** Called before a statement is created. */
         void beforeStatement();
 
-/** Called before the application or its manager commits a handle. */
-void beforeLocalCommit();
+        /** Called before a statement in auto-commit mode writes to the branch, with the tables whose existing rows it uses, in lower case. */
+        void beforeAutoCommittedWrite(List<String> tables);
+
+        /** Called before the application or its manager commits a handle. */
+        void beforeLocalCommit();
 
         /** The log, if the branch of this pool can record the decision instead of being prepared. */
         Optional<JdbcDecisionLog> logIn(JoinedPool pool);
@@ -143,9 +146,14 @@ void beforeLocalCommit();
         return branches.values().stream().mapToInt(JoinedBranch::writeCount).sum();
     }
 
+    /** Also counts those that may have written. */
+    public int changeCount() {
+        return branches.values().stream().mapToInt(JoinedBranch::changeCount).sum();
+    }
+
     /** The application has finished. Asks the servers about XA branches whose SQL does not prove whether they have written. */
     public void verifyWrites() {
-        branches.values().stream().filter(JoinedBranch::isXa).forEach(JoinedBranch::verifyAtEnd);
+        branches.values().stream().filter(JoinedBranch::isXa).forEach(branch -> branch.verifyAtEnd(isCommitting));
     }
 
     /** The highest isolation level among the branches that cannot take a new snapshot, as a JDBC constant. */

@@ -77,12 +77,32 @@ record SessionChange(List<SessionVariable> variables, boolean isOpaque) {
         return name.group(1).equals("local") ? NONE : ofVariable(Kind.POSTGRES, LocalSettings.canonical(name.group(1)));
     }
 
-    private static SessionChange ofMySql(String assignments) {
+    private static SessionChange ofMySql(String statement) {
+        if (statement.contains("row_count") || statement.contains("found_rows")) {
+            return OPAQUE; // reading the original value would change their results
+        }
+        String assignments = withoutParentheses(statement);
         return MYSQL_ASSIGNMENT
                 .matcher(assignments)
                 .results()
                 .map(one -> ofVariable(one.group(1) == null ? Kind.MYSQL_SYSTEM : Kind.MYSQL_USER, one.group(2)))
                 .reduce(MYSQL_ASSIGNMENT.matcher(assignments).lookingAt() ? NONE : OPAQUE, SessionChange::and);
+    }
+
+    private static String withoutParentheses(String code) {
+        StringBuilder outside = new StringBuilder();
+        int depth = 0;
+        for (int at = 0; at < code.length(); at++) {
+            char c = code.charAt(at);
+            if (c == '(') {
+                depth++;
+            } else if (c == ')') {
+                depth--;
+            } else if (depth == 0) {
+                outside.append(c);
+            }
+        }
+        return outside.toString();
     }
 
     private static SessionChange ofVariable(Kind kind, String name) {

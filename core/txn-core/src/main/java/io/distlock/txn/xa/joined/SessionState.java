@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,6 +31,11 @@ final class SessionState {
     /** The handles that have left opaque state here, and may not have removed it. */
     private final Set<HandleSession> opaqueOwners = new HashSet<>();
 
+    /** The values of the handle that used the session last. */
+    private Map<SessionVariable, Optional<Object>> selected = Map.of();
+
+    private int version;
+    private boolean hasReplacedLocalSetting;
     private boolean hadOpaqueState;
     private boolean isUnknown;
 
@@ -37,17 +43,20 @@ final class SessionState {
         this.connection = connection;
     }
 
-    /** Sets these values. Other variables get their original ones, except for user variables, which any query can assign. */
+    /** Sets these values, and the original ones of other variables. Keeps the map, to save in it what queries assign to user variables. */
     void select(Map<SessionVariable, Optional<Object>> wanted) throws SQLException {
         for (SessionVariable variable : wanted.keySet()) {
             track(variable);
         }
         for (Map.Entry<SessionVariable, Optional<Object>> original : originals.entrySet()) {
             SessionVariable variable = original.getKey();
-            if (variable.kind() != SessionVariable.Kind.MYSQL_USER || wanted.containsKey(variable)) {
-                write(variable, wanted.getOrDefault(variable, original.getValue()));
+            Optional<Object> value = wanted.getOrDefault(variable, original.getValue());
+            if (!value.equals(current.get(variable))) {
+                saveAssignment(variable);
+                write(variable, value);
             }
         }
+        selected = wanted;
     }
 
     /** Reads the original value of a variable that is about to change. */
@@ -72,6 +81,7 @@ final class SessionState {
 
     Optional<Object> read(SessionVariable variable) throws SQLException {
         Optional<Object> value = variable.read(DriverConnection.of(connection));
+        version++;
         current.put(variable, value);
         return value;
     }
@@ -80,15 +90,31 @@ final class SessionState {
         overridden.addAll(settings);
     }
 
-    void mayHaveRolledBack() {
+    boolean hasReplacedLocalSetting() {
+        return hasReplacedLocalSetting;
+    }
+
+    /** Changes whenever a variable may have been set. */
+    int version() {
+        return version;
+    }
+
+    /** @param since the version at the start of the work that was undone */
+    void rolledBack(int since) {
+        if (since != version) {
+            mayHaveRolledBack();
+        }
+    }
+
+    private void mayHaveRolledBack() {
         current.keySet().removeIf(SessionVariable::isTransactional);
     }
 
     /** The session has returned to a savepoint, at which it had these values. */
-    void rolledBackTo(Map<SessionVariable, Optional<Object>> selected) {
+    void rolledBackTo(Map<SessionVariable, Optional<Object>> values) {
         originals.forEach((variable, original) -> {
             if (variable.isTransactional()) {
-                current.put(variable, selected.getOrDefault(variable, original));
+                current.put(variable, values.getOrDefault(variable, original));
             }
         });
     }
@@ -135,13 +161,21 @@ final class SessionState {
             throw new SQLException("The state of the session is unknown");
         }
         mayHaveRolledBack();
-        select(Map.copyOf(originals));
+        selected = Map.of();
+        select(Map.of());
+    }
+
+    private void saveAssignment(SessionVariable variable) throws SQLException {
+        if (variable.kind() == SessionVariable.Kind.MYSQL_USER
+                && Objects.equals(selected.get(variable), current.get(variable))) {
+            selected.put(variable, read(variable));
+        }
     }
 
     private void write(SessionVariable variable, Optional<Object> value) throws SQLException {
-        if (!value.equals(current.get(variable))) {
-            variable.write(DriverConnection.of(connection), value);
-            current.put(variable, value);
-        }
+        variable.write(DriverConnection.of(connection), value);
+        current.put(variable, value);
+        version++;
+        hasReplacedLocalSetting |= overridden.contains(variable.name());
     }
 }

@@ -34,10 +34,15 @@ record SessionVariable(Kind kind, String name) {
     }
 
     Optional<Object> read(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT " + expression())) {
-            row.next();
-            return Optional.ofNullable(row.getObject(1));
+        try (Statement statement = connection.createStatement()) {
+            boolean hasRows = statement.execute(query(connection));
+            while (!hasRows && statement.getUpdateCount() != -1) {
+                hasRows = statement.getMoreResults();
+            }
+            try (ResultSet row = statement.getResultSet()) {
+                row.next();
+                return Optional.ofNullable(row.getObject(1));
+            }
         }
     }
 
@@ -60,6 +65,17 @@ record SessionVariable(Kind kind, String name) {
                             .orElse(null));
             statement.execute();
         }
+    }
+
+    /** On PostgreSQL, a SELECT would fix the snapshot and the isolation level of the application's transaction. */
+    private String query(Connection connection) throws SQLException {
+        if (kind != Kind.POSTGRES || connection.getAutoCommit()) {
+            return "SELECT " + expression();
+        }
+        // SHOW fails for a custom setting until a statement has named it, even one that was rolled back.
+        String declaration =
+                "SAVEPOINT distlock_show; RESET \"" + name + "\"; ROLLBACK TO distlock_show; RELEASE distlock_show; ";
+        return (name.contains(".") ? declaration : "") + "SHOW \"" + name + "\"";
     }
 
     private String expression() {

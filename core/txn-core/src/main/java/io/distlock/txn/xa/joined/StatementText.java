@@ -17,10 +17,9 @@ final class StatementText {
     private static final Pattern READ = Pattern.compile("\\b(?:from|join|" + UPDATE + ")" + TABLE);
     private static final Pattern DML = Pattern.compile("[\\s(]*+(?:select|with|insert|update|delete|merge)\\b");
     private static final Pattern QUERY = Pattern.compile("[\\s(]*+(?:select|with)\\b[^;]*+[;\\s]*+");
-    private static final Pattern NEEDS_TRANSACTION = Pattern.compile("advisory|notify|set_config|\\bfor\\s");
+    private static final Pattern FUNCTION = Pattern.compile("(?<![\\w$\\P{ASCII}])([\\w$\\P{ASCII}]++)\\s*+\\(");
+    private static final Pattern LOCK_OR_QUOTED_FUNCTION = Pattern.compile("\\bfor\\s|\"\\s*+\\(");
     private static final Pattern UNLOCK = Pattern.compile("\\b(?:pg_advisory_unlock\\w*+|release_lock)\\s*+\\(");
-
-    private static final Pattern SET_TRANSACTION = Pattern.compile("\\s*+set\\s++transaction\\b");
 
     private final SqlEffect effect;
     private final String sql;
@@ -51,12 +50,12 @@ final class StatementText {
 
     /** An estimate for warnings, which misses views, routines and triggers. */
     List<String> writtenTables() {
-        return effect == SqlEffect.READ ? List.of() : tables(WRITTEN);
+        return effect == SqlEffect.READ ? List.of() : names(WRITTEN);
     }
 
     /** The same estimate for the tables on whose rows the result depends. */
     List<String> readTables() {
-        return tables(READ);
+        return names(READ);
     }
 
     List<String> localSettings() {
@@ -67,22 +66,23 @@ final class StatementText {
         return DML.matcher(code()).lookingAt();
     }
 
-    /** Whether it needs its transaction only if it turns out to write, unlike a lock or a notification. */
+    /** Includes keywords that precede a parenthesis. */
+    List<String> functions() {
+        return names(FUNCTION);
+    }
+
+    /** Whether it is a query without locks, whose effect depends on its {@link #functions}. */
     boolean isPlainQuery() {
         return effect == SqlEffect.UNKNOWN
                 && QUERY.matcher(code()).matches()
-                && !NEEDS_TRANSACTION.matcher(code()).find();
+                && !LOCK_OR_QUOTED_FUNCTION.matcher(code()).find();
     }
 
     boolean releasesSessionLock() {
         return effect == SqlEffect.UNKNOWN && UNLOCK.matcher(code()).find();
     }
 
-    boolean configuresTransaction() {
-        return effect == SqlEffect.UNKNOWN && SET_TRANSACTION.matcher(code()).lookingAt();
-    }
-
-    private List<String> tables(Pattern pattern) {
-        return pattern.matcher(code()).results().map(table -> table.group(1)).toList();
+    private List<String> names(Pattern pattern) {
+        return pattern.matcher(code()).results().map(name -> name.group(1)).toList();
     }
 }

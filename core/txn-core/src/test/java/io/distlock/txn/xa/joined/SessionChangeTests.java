@@ -31,6 +31,8 @@ class SessionChangeTests {
             PostgreSQL | RESET ALL                                                     | ~~               | true
             MySQL      | USE `acme`                                                    | database         | false
             MySQL      | SET @tenant := ?, SESSION sql_mode = 'a,b', @@time_zone = ?   | tenant sql_mode time_zone | false
+            MySQL      | SET @ok = (SELECT IF(n > 5, n = 7, 0) FROM t)                 | ok               | false
+            MySQL      | SET @changed = ROW_COUNT()                                    | ~~               | true
             MySQL      | SET NAMES utf8mb4                                             | ~~               | true
             MariaDB    | CREATE TEMPORARY TABLE t (n INT)                              | ~~               | true
             H2         | SET SCHEMA acme                                               | ~~               | true

@@ -3,13 +3,17 @@ package io.distlock.txn.autoconfigure.joined;
 import io.distlock.spring.LibraryInternals;
 import java.util.function.Predicate;
 import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
 /** Recognizes libraries by the call stack, where JDBC does not reveal their intent. Used only inside distributed transactions. */
-final class Callers {
+final class CallStack {
 
     /** Enough for several wrappers and routers between a library and its pool. */
     private static final int FRAMES_MAX = 48;
+
+    /** Enough to get from a pool's proxy to the manager that looks for its connection. */
+    private static final int LOOKUP_FRAMES_MAX = 24;
 
     private static final String HIBERNATE_ISOLATED_WORK =
             "org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate";
@@ -17,10 +21,10 @@ final class Callers {
 
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-    private Callers() {}
+    private CallStack() {}
 
     static LibraryInternals hibernateInternals() {
-        ClassLoader loader = Callers.class.getClassLoader();
+        ClassLoader loader = CallStack.class.getClassLoader();
         return LibraryInternals.of("Hibernate")
                 .expect(
                         !ClassUtils.isPresent("org.hibernate.Session", loader)
@@ -29,18 +33,29 @@ final class Callers {
     }
 
     /** These keep a block of IDs or a lock after their commit, so a later rollback must not undo it. */
-    static boolean includeIsolatedWork() {
-        return include(type -> AbstractColumnMaxValueIncrementer.class.isAssignableFrom(type)
+    static boolean includesIsolatedWork() {
+        return includes(type -> AbstractColumnMaxValueIncrementer.class.isAssignableFrom(type)
                 || type.getName().equals(HIBERNATE_ISOLATED_WORK)
                 || type.getName().startsWith(SHEDLOCK_PROVIDERS));
     }
 
-    /** MyBatis commits by itself unless it sees a transaction. */
-    static boolean includeMyBatis() {
-        return include(type -> type.getName().startsWith("org.mybatis."));
+    /** Whether a manager that is not a bean is looking for its transaction. */
+    static boolean includesUnobservedManager() {
+        return STACK.walk(frames -> frames.limit(LOOKUP_FRAMES_MAX)
+                        .filter(frame -> frame.getDeclaringClass() == ManagerSubclass.class
+                                || frame.getDeclaringClass() == AbstractPlatformTransactionManager.class)
+                        .findFirst()
+                        .filter(frame -> frame.getMethodName().equals("getTransaction"))
+                        .isPresent())
+                && !includesIsolatedWork();
     }
 
-    private static boolean include(Predicate<Class<?>> library) {
+    /** MyBatis commits by itself unless it sees a transaction. */
+    static boolean includesMyBatis() {
+        return includes(type -> type.getName().startsWith("org.mybatis."));
+    }
+
+    private static boolean includes(Predicate<Class<?>> library) {
         return STACK.walk(
                 frames -> frames.limit(FRAMES_MAX).anyMatch(frame -> library.test(frame.getDeclaringClass())));
     }
