@@ -61,7 +61,8 @@ final class Databases {
             case VARIABLE -> sql("SET app.tenant = ' of acme'", "SET @tenant = ' of acme'");
             case SCHEMA -> sql("SET search_path TO ", "USE ") + name(database) + "_acme";
             // The lock is per session, so that no program waits for it.
-            case LOCK -> sql("SELECT pg_advisory_lock(pg_backend_pid())", "SELECT get_lock(connection_id(), 0)");
+            case LOCK ->
+                sql("SELECT pg_advisory_lock(pg_backend_pid())", "SELECT get_lock(concat(connection_id()), 0)");
         };
     }
 
@@ -69,7 +70,8 @@ final class Databases {
         return switch (setting) {
             case VARIABLE -> sql("RESET app.tenant", "SET @tenant = NULL");
             case SCHEMA -> sql("SET search_path TO public", "USE " + name(database));
-            case LOCK -> sql("SELECT pg_advisory_unlock(pg_backend_pid())", "SELECT release_lock(connection_id())");
+            case LOCK ->
+                sql("SELECT pg_advisory_unlock(pg_backend_pid())", "SELECT release_lock(concat(connection_id()))");
         };
     }
 
@@ -143,7 +145,7 @@ final class Databases {
             String settings = sql(
                     "current_schema(), current_setting('lock_timeout'), current_setting('statement_timeout'), current_setting('transaction_isolation'),"
                             + " 'locks', (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid())",
-                    "database(), @@innodb_lock_wait_timeout, @@autocommit, 'locks', 1 - is_free_lock(connection_id())");
+                    "database(), @@innodb_lock_wait_timeout, @@autocommit, 'locks', 1 - is_free_lock(concat(connection_id()))");
             try (ResultSet row =
                     statement.executeQuery("SELECT concat_ws(' ', %s, %s)".formatted(settings, VARIABLE))) {
                 row.next();

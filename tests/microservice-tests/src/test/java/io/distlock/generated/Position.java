@@ -69,6 +69,12 @@ record Position(List<Step> blocks) {
         if (step.is("findAccount", "changeAccount", "updateCached", "readCached") && suspensions() > 0) {
             return true;
         }
+        // Alone, a scope without a transaction can return outdated results from its session's cache.
+        if ((step.is("findAccount") || (step.is("count") && step.hasAny(Client.MYBATIS)))
+                && isIn("transaction")
+                && !hasTransaction()) {
+            return true;
+        }
         // After-callbacks run later, when the route has been reset.
         if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && isIn("route")) {
             return true;

@@ -164,6 +164,18 @@ class LockWaitIT {
     @MethodSource("initiators")
     void shorterLimitOfTheApplicationStays(Service initiator) throws Exception {
         long shorter = DatabaseServer.isPostgres() ? 300 : 1000;
+        if (DatabaseServer.isPooled()) { // a session setting would reach only one of the pooler's sessions
+            assertThat(initiator.inTransaction(() -> {
+                        initiator
+                                .jdbc()
+                                .sql("SET LOCAL lock_timeout = " + shorter)
+                                .update();
+                        initiator.call("/limit");
+                        return millis(initiator.jdbc());
+                    }))
+                    .isEqualTo(shorter);
+            return;
+        }
         initiator.setInPool(shorter);
         try {
             for (int i = 0; i < 5; i++) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.commons.logging.Log;
@@ -26,6 +27,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * What one distributed transaction has done to caches. Its evictions are repeated after either outcome, and until then it neither reads nor
@@ -46,8 +48,16 @@ final class CacheChanges implements JoinedResource {
     private final StrictMode warnings;
     private final List<Change> changes = new ArrayList<>();
     private final Map<Slot, Change> latest = new HashMap<>();
+
+    /** Entries that the application would still have found, because a transaction-aware cache postpones their eviction. */
+    private final Set<Slot> missed = new HashSet<>();
+
+    private final Set<Region> postponing = new HashSet<>();
     private final Set<Region> clearedOnRollback = new HashSet<>();
     private boolean isDelegating;
+
+    /** Known once the transaction is ending. */
+    private boolean hasWritten;
 
     private CacheChanges(ThreadTransaction thread, StrictMode warnings) {
         this.thread = thread;
@@ -83,10 +93,21 @@ final class CacheChanges implements JoinedResource {
         return last == null ? null : last.pending;
     }
 
+    /** The put that follows such a miss is a fill of cache-aside code. */
+    void read(Region region, Object key) {
+        if (postponing.contains(region)
+                && hides(region, key)
+                && pending(region, key) == null
+                && missed.size() < CHANGES_MAX) {
+            missed.add(new Slot(region, key));
+        }
+    }
+
     /** Runs an eviction now, and again after the outcome. */
     void evict(Region region, Object key, Runnable eviction) {
         evictLater(region, key, ALL.equals(key) ? region.clear() : region.eviction(key));
         if (runOrIntercept(eviction)) {
+            postponing.add(region);
             attempt(region, eviction);
         }
     }
@@ -101,7 +122,7 @@ final class CacheChanges implements JoinedResource {
 
     /** @param isFill whether the value is the result of a lookup, which the application can compute again */
     void put(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
-        if (isFill && hides(region, key)) {
+        if ((missed.remove(new Slot(region, key)) || isFill) && hides(region, key)) {
             return;
         }
         if (isFull()) {
@@ -110,14 +131,11 @@ final class CacheChanges implements JoinedResource {
             }
             filled(region, ALL);
         } else if (runOrIntercept(put)) {
-            Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
-            change.pending = new SimpleValueWrapper(value);
-            index(key, change);
-            LocalRollback.current().puts.add(change);
+            postponed(region, key, value, isFill, put);
         } else if (isFill) {
             filled(region, key);
         } else {
-            stored(region, key);
+            stored(region, key, value);
         }
     }
 
@@ -134,7 +152,7 @@ final class CacheChanges implements JoinedResource {
     }
 
     /** The application has stored a value, possibly ahead of its write. If a clear is repeated, the entry is carried across it. */
-    void stored(Region region, Object key) {
+    void stored(Region region, Object key, @Nullable Object value) {
         if (isFull()) {
             filled(region, ALL);
             return;
@@ -143,8 +161,23 @@ final class CacheChanges implements JoinedResource {
             earlier.isCancelled = true;
         }
         AtomicReference<Runnable> restore = new AtomicReference<>(CacheChanges::nothing);
-        Change change = add(
-                Kind.PUT, region, () -> Objects.requireNonNull(restore.get()).run(), region.eviction(key));
+        // Another request can replace it with the old row before the commit. Only simple values are compared,
+        // because the equals method of an entity can recurse or load data.
+        AtomicBoolean isComparable = new AtomicBoolean();
+        if (value instanceof String || (value != null && ClassUtils.isPrimitiveWrapper(value.getClass()))) {
+            attempt(
+                    region,
+                    () -> isComparable.set(Objects.equals(value, region.read().apply(key))));
+        }
+        Runnable redo = () -> {
+            Objects.requireNonNull(restore.get()).run();
+            if (hasWritten
+                    && isComparable.get()
+                    && !Objects.equals(value, region.read().apply(key))) {
+                region.evict().accept(key);
+            }
+        };
+        Change change = add(Kind.PUT, region, redo, region.eviction(key));
         if (hides(region, ALL)) {
             change.backup = CallerContext.of(() -> restore.set(region.backup().apply(key)));
         }
@@ -162,12 +195,12 @@ final class CacheChanges implements JoinedResource {
 
     @Override
     public void ending() {
-        boolean hasWritten = thread.mayHaveWritten();
+        hasWritten = thread.mayHaveWritten();
         changes.removeIf(change -> change.isCancelled || (change.kind == Kind.FILL && !hasWritten));
         if (changes.isEmpty()) {
             return;
         }
-        Completion completion = new Completion(hasWritten);
+        Completion completion = new Completion();
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             List<TransactionSynchronization> all =
                     new ArrayList<>(TransactionSynchronizationManager.getSynchronizations());
@@ -176,6 +209,20 @@ final class CacheChanges implements JoinedResource {
         } else { // Spring has given up, so this is a rollback
             completion.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
         }
+    }
+
+    /** A committed row is cached at once, because other requests can change and evict it before the outcome. */
+    private void postponed(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
+        if (isFill && !thread.mayHaveWritten() && !mayHaveUnflushedChanges()) {
+            attempt(region, put);
+            return;
+        }
+        Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
+        if (!isFill) {
+            change.pending = new SimpleValueWrapper(value);
+            index(key, change);
+        }
+        LocalRollback.current().puts.add(change);
     }
 
     /** A lookup can return a changed entity from the persistence context, before any statement has written it. */
@@ -309,12 +356,7 @@ final class CacheChanges implements JoinedResource {
 
     private final class Completion implements CacheCallback {
 
-        private final boolean hasWritten;
         private boolean isDone;
-
-        Completion(boolean hasWritten) {
-            this.hasWritten = hasWritten;
-        }
 
         @Override
         public boolean needsOutcome() {

@@ -9,8 +9,15 @@ import org.jspecify.annotations.Nullable;
  * One cache of any framework. Identified by its name and storage, because a manager may return a new decorator for each lookup.
  *
  * @param backup reads an entry, and returns an action that stores it again
+ * @param read returns the value of an entry, if any
  */
-record Region(String name, Object storage, Consumer<Object> evict, Runnable clear, Function<Object, Runnable> backup) {
+record Region(
+        String name,
+        Object storage,
+        Consumer<Object> evict,
+        Runnable clear,
+        Function<Object, Runnable> backup,
+        Function<Object, @Nullable Object> read) {
 
     Runnable eviction(Object key) {
         return () -> evict.accept(key);

@@ -25,8 +25,8 @@ final class TrackedCache implements Cache {
         this.target = target;
         this.isLookup = isLookup;
         this.warnings = warnings;
-        this.region =
-                new Region(target.getName(), storageOf(target), this::evictAndWait, this::clearAndWait, this::backup);
+        this.region = new Region(
+                target.getName(), storageOf(target), this::evictAndWait, this::clearAndWait, this::backup, this::read);
     }
 
     Cache target() {
@@ -45,11 +45,13 @@ final class TrackedCache implements Cache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
+        beforeRead(key);
         return isHidden(key) ? privateValue(key) : target.get(key);
     }
 
     @Override
     public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+        beforeRead(key);
         return isHidden(key) ? privateCopy(key).get(key, type) : target.get(key, type);
     }
 
@@ -99,7 +101,7 @@ final class TrackedCache implements Cache {
         ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
         CacheChanges changes = CacheChanges.current(warnings);
         if (changes != null && present == null) {
-            changes.stored(region, key);
+            changes.stored(region, key, null);
         }
         return present;
     }
@@ -183,6 +185,21 @@ final class TrackedCache implements Cache {
     /** Spring Data Redis 4 completes only the immediate variants before it returns. A subclass may still rely on the others. */
     private boolean isAsynchronous() {
         return region.storage().getClass().getName().startsWith("org.springframework.data.redis.");
+    }
+
+    private @Nullable Object read(Object key) {
+        ValueWrapper present = target.get(key);
+        return present == null ? null : present.get();
+    }
+
+    private void beforeRead(Object key) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes != null) {
+            changes.read(region, key);
+            if (mayLoad(region.storage())) {
+                changes.filled(region, key);
+            }
+        }
     }
 
     private Runnable backup(Object key) {

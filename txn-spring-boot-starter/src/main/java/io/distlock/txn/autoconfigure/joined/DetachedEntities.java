@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
@@ -30,16 +31,27 @@ final class DetachedEntities {
 
     private final Map<EntityKey, Snapshot> snapshots = new HashMap<>();
 
-    /** Returns an action for after the flush, which detaches the entities that it did not update. An update replaces the loaded state. */
-    Runnable beforeFlush(EntityManager entities) {
+    /**
+     * Returns an action for after the flush, which detaches the entities that it did not update, and returns whether the others can stay
+     * managed. They cannot if there are associations, along which operations cascade. An update replaces the loaded state.
+     */
+    BooleanSupplier beforeFlush(EntityManager entities) {
         Set<Object> states = Collections.newSetFromMap(new IdentityHashMap<>());
         managedBy(entities).forEach(managed -> states.add(managed.getValue().getLoadedState()));
         return () -> {
             List<Map.Entry<Object, EntityEntry>> all = managedBy(entities);
             all.forEach(this::add);
+            if (all.isEmpty()
+                    || all.stream()
+                            .flatMap(managed ->
+                                    Stream.of(managed.getValue().getPersister().getPropertyTypes()))
+                            .anyMatch(type -> type.isAssociationType() || type.isComponentType())) {
+                return false;
+            }
             all.stream()
                     .filter(managed -> states.contains(managed.getValue().getLoadedState()))
                     .forEach(managed -> entities.detach(managed.getKey()));
+            return true;
         };
     }
 

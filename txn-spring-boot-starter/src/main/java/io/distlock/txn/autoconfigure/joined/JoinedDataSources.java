@@ -11,6 +11,7 @@ import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.xa.JoinedPool;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.DisposableBean;
@@ -237,8 +239,15 @@ final class JoinedDataSources
     /** Records which beans lead to one pool, once other post-processors have decorated them. */
     @Override
     public void afterSingletonsInstantiated() {
+        Map<Object, DataSource> byResourceKey = new HashMap<>();
         for (String name : beans().getBeanNamesForType(DataSource.class, false, false)) {
             DataSource bean = beans().getBean(name, DataSource.class);
+            if (bean instanceof DataSourceProxies.PoolIdentity proxy
+                    && !byResourceKey
+                            .computeIfAbsent(proxy.getWrappedObject(), any -> bean)
+                            .equals(bean)) {
+                warnings.sharedResourceKey(name);
+            }
             if (processed.contains(name)) {
                 known.put(bean, true);
             } else if (!isKnown(bean)) {
@@ -255,16 +264,19 @@ final class JoinedDataSources
 
     /** A template with a raw reference to a pool would join only inside local transactions. */
     private void useProxy(@Nullable Object bean) {
-        if (bean instanceof ScopedObject) {
-            return;
-        }
-        Object operations = bean instanceof NamedParameterJdbcTemplate named ? named.getJdbcOperations() : bean;
-        if (operations instanceof JdbcTemplate template
+        if (bean instanceof NamedParameterJdbcTemplate) {
+            useProxy(fieldOf(bean, "classicJdbcTemplate"));
+        } else if (bean instanceof JdbcTemplate template
                 && template.getClass() == JdbcTemplate.class
-                && template.getDataSource() != null
-                && hasProxy(template.getDataSource())) {
-            template.setDataSource(replacements.get(template.getDataSource()));
+                && fieldOf(template, "dataSource") instanceof DataSource pool
+                && hasProxy(pool)) {
+            template.setDataSource(replacements.get(pool));
         }
+    }
+
+    /** A getter would count as an interaction with a mock, or resolve a scoped bean. */
+    private static @Nullable Object fieldOf(Object bean, String name) {
+        return new DirectFieldAccessor(bean).getPropertyValue(name);
     }
 
     private ConfigurableListableBeanFactory beans() {

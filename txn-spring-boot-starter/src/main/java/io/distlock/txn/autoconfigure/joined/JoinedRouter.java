@@ -74,11 +74,12 @@ final class JoinedRouter implements DataSourceProxies.Connections {
                 .field(AbstractRoutingDataSource.class, RESOLVED_DEFAULT);
     }
 
-    /** Joins the router's targets, and leaves the router unchanged. */
+    /** Joins the router's targets, and leaves the application's own map of them unchanged. */
     static JoinedRouter of(DataSource router, String name, Targets targets) {
         JoinedRouter joined = new JoinedRouter(router, name, targets);
         if (router instanceof AbstractRoutingDataSource spring) {
             joined.joinTargets(spring);
+            var unused = joined.substituteTargets();
         } else {
             Method getter = ClassUtils.getMethodIfAvailable(router.getClass(), "getDataSources");
             if (getter != null && ReflectionUtils.invokeMethod(getter, router) instanceof Map<?, ?> found) {

@@ -134,6 +134,14 @@ final class JoinedWarnings {
                 "If the callback uses the database, pass the routing key in its event and select the route there.");
     }
 
+    void sharedResourceKey(String name) {
+        lenient.report(
+                logger,
+                "DataSource '%s' and another bean are AOP proxies of the same pool. Inside a local transaction, Spring gives both the same connection."
+                        .formatted(name),
+                "If one of them prepares its connections differently, implement it as a DelegatingDataSource.");
+    }
+
     void replacedTarget(String name) {
         lenient.report(
                 logger,

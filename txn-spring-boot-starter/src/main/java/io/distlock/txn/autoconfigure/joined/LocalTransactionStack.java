@@ -160,6 +160,7 @@ final class LocalTransactionStack {
 
     /** A manager is about to look for its transaction, which must see the changes that were made outside of one. */
     void beforeLookup() {
+        reportUnobservedManager();
         contextsOfMethod().ifPresent(MethodContexts::flush);
     }
 
@@ -182,10 +183,10 @@ final class LocalTransactionStack {
                 && CallStack.includesUnobservedManager()) {
             warnings.unobservedManager(transaction);
         }
-        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder && isRaw(holder)) {
-            if (isJoining()) {
-                warnings.rawPool(transaction);
-            }
+        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder
+                && isRaw(holder)
+                && isJoining()) {
+            warnings.rawPool(transaction);
             RawConnections.release(holder);
         }
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.dao.DataAccessException;
@@ -28,7 +29,7 @@ import org.springframework.util.ClassUtils;
 /**
  * The persistence contexts that a {@code @DistributedTransaction} method uses outside any local transaction. Their changes are written before
  * each local transaction and after the before-commit callbacks. Local transactions keep their own contexts, so they never get an outdated
- * entity. Entities with a stored change stay managed, off the thread, until other work may have written. Only loaded if Spring ORM is present.
+ * entity. Simple entities with a stored change stay managed, off the thread, until other work may have written. Only loaded if Spring ORM is present.
  * Confined to the thread of the transaction.
  */
 final class MethodContexts {
@@ -141,11 +142,11 @@ final class MethodContexts {
         for (TransactionSynchronization context : TransactionSynchronizationManager.getSynchronizations()) {
             if (isContext(context)) {
                 for (EntityManager entities : entitiesOf(holderOf(context))) {
-                    Optional<Runnable> detachUnchanged = detached.filter(
+                    Optional<BooleanSupplier> keepUpdated = detached.filter(
                                     any -> isOwnedByMethod(context) && removes.test(context))
                             .map(known -> known.beforeFlush(entities));
-                    if (write(entities) && detachUnchanged.isPresent()) {
-                        detachUnchanged.get().run();
+                    if (write(entities)
+                            && keepUpdated.filter(BooleanSupplier::getAsBoolean).isPresent()) {
                         written.add(entities);
                     }
                 }

@@ -7,6 +7,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -27,6 +29,8 @@ final class RawConnections {
 
     static LibraryInternals internals() {
         return LibraryInternals.of("Spring Framework")
+                .field(JdbcTemplate.class, "dataSource")
+                .field(NamedParameterJdbcTemplate.class, "classicJdbcTemplate")
                 .expect(
                         IS_IN_TRANSACTION != null && IS_IN_TRANSACTION.trySetAccessible(),
                         "ConnectionHolder.isTransactionActive")

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -273,6 +274,13 @@ class JoinedDataSourcesTests {
         assertThat(output).contains("closes a connection of 'order:dataSource' without committing");
     }
 
+    @Test
+    void secondBeanThatIsAProxyOfThePoolIsReported(CapturedOutput output) {
+        service.withBean("pool", DataSource.class, () -> east)
+                .withUserConfiguration(ViewOfPool.class)
+                .run(context -> assertThat(output).contains("are AOP proxies of the same pool"));
+    }
+
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {
         Router router = context.getBean(Router.class);
 
@@ -343,6 +351,14 @@ class JoinedDataSourcesTests {
         @Bean
         JdbcTransactionManager transactionManager(Router router) {
             return new JdbcTransactionManager(router);
+        }
+    }
+
+    static class ViewOfPool {
+
+        @Bean
+        DataSource view(DataSource pool) {
+            return (DataSource) new ProxyFactory(pool).getProxy();
         }
     }
 

@@ -27,7 +27,8 @@ record SessionChange(List<SessionVariable> variables, boolean isOpaque) {
     private static final Pattern POSTGRES_NAME =
             Pattern.compile("(?:session\\s++)?\"?(time\\s++zone|[\\w.]++)(?!\"\\.)");
     private static final Pattern SET_CONFIG = Pattern.compile(
-            "\\bset_config\\s*+\\((?!(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+true\\s*+\\))\\s*+(?:'([\\w.]++)'\\s*+,)?",
+            "\\bset_config\\s*+\\((?!(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+true\\s*+\\))\\s*+"
+                    + "(?:'([\\w.]++)'\\s*+,(?=(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+false\\s*+\\)))?",
             Pattern.CASE_INSENSITIVE);
     private static final Pattern MYSQL_ASSIGNMENT =
             Pattern.compile("(?:^|,)\\s*+(?:(?:session|local)\\s++|@@(?:session\\.|local\\.)?|(@))?([\\w.]++)\\s*+:?=");

@@ -28,6 +28,7 @@ class SessionChangeTests {
             PostgreSQL | CREATE TEMP TABLE t (n INT) ON COMMIT DROP                    | ~~               | false
             PostgreSQL | SELECT set_config(?, ?, false)                                | ~~               | true
             PostgreSQL | SELECT pg_try_advisory_lock(1)                                | ~~               | true
+            PostgreSQL | SELECT set_config('a.b', ?, ?)                                | ~~               | true
             PostgreSQL | RESET ALL                                                     | ~~               | true
             MySQL      | USE `acme`                                                    | database         | false
             MySQL      | SET @tenant := ?, SESSION sql_mode = 'a,b', @@time_zone = ?   | tenant sql_mode time_zone | false

@@ -1,0 +1,147 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Pools, routers and wrappers behave as in plain Spring. */
+class PoolIdentityTests {
+
+    private final DataSource east = database();
+    private final ApplicationContextRunner service = JoinedApplication.runner();
+
+    @Test
+    void supportsKeepsOneSession() {
+        managing(new Router(east)).run(context -> assertOneSession(context, Propagation.SUPPORTS));
+    }
+
+    @Test
+    void notSupportedKeepsOneSessionOfALaterTenant() {
+        managing(new Router(east)).run(context -> {
+            Router router = context.getBean(Router.class);
+            router.setTargetDataSources(Map.of("east", database()));
+            router.afterPropertiesSet();
+
+            assertOneSession(context, Propagation.NOT_SUPPORTED);
+        });
+    }
+
+    @Test
+    void lazyTargetOfARouterJoins() {
+        managing(new Router(new LazyConnectionDataSourceProxy(east))).run(this::assertJoins);
+    }
+
+    @Test
+    void transactionAwareWrapperJoins() {
+        managing(new TransactionAwareDataSourceProxy(east)).run(this::assertJoins);
+    }
+
+    @Test
+    void routerThatIsInitializedAgainJoins() {
+        managing(new Router(east)).run(context -> {
+            context.getBean(Router.class).afterPropertiesSet();
+            assertJoins(context);
+        });
+    }
+
+    @Test
+    void resolvedTargetJoinsInTheFirstTransaction() {
+        managing(new Router(east)).run(context -> {
+            Router router = context.getBean(Router.class);
+
+            rollBack(context, () -> router.getResolvedDataSources().values().forEach(pool -> insert(pool, "undone")));
+
+            assertThat(notes(east)).isEmpty();
+        });
+    }
+
+    @Test
+    void mockedTemplateHasNoInteractions() {
+        JdbcTemplate mock = Mockito.mock(JdbcTemplate.class);
+
+        managing(east)
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("jdbcTemplate", mock))
+                .run(context -> assertThat(Mockito.mockingDetails(mock).getInvocations())
+                        .isEmpty());
+    }
+
+    private void assertJoins(ApplicationContext context) throws Exception {
+        DataSource pool = context.getBean(DataSource.class);
+        Runnable work = () -> {
+            insert(pool, "a");
+            in(context, Propagation.REQUIRED, () -> insert(pool, "b"));
+        };
+        rollBack(context, work);
+        commit(context, work);
+        assertThat(notes(east)).containsExactly("a", "b");
+    }
+
+    private static void assertOneSession(ApplicationContext context, Propagation propagation) throws Exception {
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+        commit(
+                context,
+                () -> in(context, propagation, () -> {
+                    jdbc.execute("SET @n = 7");
+                    assertThat(jdbc.queryForObject("SELECT @n", Integer.class)).isEqualTo(7);
+                }));
+    }
+
+    private ApplicationContextRunner managing(DataSource pool) {
+        return service.withBean("dataSource", DataSource.class, () -> pool).withUserConfiguration(Manager.class);
+    }
+
+    private static void in(ApplicationContext context, Propagation propagation, Runnable work) {
+        TransactionTemplate template =
+                new TransactionTemplate(context.getBean("transactionManager", PlatformTransactionManager.class));
+        template.setPropagationBehavior(propagation.value());
+        template.executeWithoutResult(status -> work.run());
+    }
+
+    static class Manager {
+
+        @Bean
+        DataSourceTransactionManager transactionManager(DataSource pool) {
+            return new DataSourceTransactionManager(pool);
+        }
+    }
+
+    static class Router extends AbstractRoutingDataSource {
+
+        Router(DataSource east) {
+            setTargetDataSources(Map.of("east", east));
+        }
+
+        @Override
+        protected Object determineCurrentLookupKey() {
+            return "east";
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection connection = super.getConnection();
+            connection.setSchema("PUBLIC");
+            return connection;
+        }
+    }
+}
