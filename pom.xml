@@ -540,6 +540,7 @@
               io.distlock.spring.settings,
               io.distlock.spring.web,
               io.distlock.spring.zookeeper,
+              io.distlock.txn.autoconfigure.cache,
               io.distlock.txn.autoconfigure.database,
               io.distlock.txn.autoconfigure.incoming,
               io.distlock.txn.autoconfigure.interceptor,
