@@ -52,6 +52,7 @@ final class CacheChanges implements JoinedResource {
     /** Entries that the application would still have found, because a transaction-aware cache postpones their eviction. */
     private final Set<Slot> missed = new HashSet<>();
 
+    private final Set<Slot> claimed = new HashSet<>();
     private final Set<Region> postponing = new HashSet<>();
     private final Set<Region> clearedOnRollback = new HashSet<>();
     private boolean isDelegating;
@@ -105,6 +106,14 @@ final class CacheChanges implements JoinedResource {
 
     /** Runs an eviction now, and again after the outcome. */
     void evict(Region region, Object key, Runnable eviction) {
+        if (claimed.remove(new Slot(region, key))) {
+            warnings.report(
+                    logger,
+                    ("A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. The eviction is repeated after the"
+                                    + " outcome, and removes an entry that another request has added since.")
+                            .formatted(region.name()),
+                    "If the entry serves as a lock, use @DistributedLock.");
+        }
         evictLater(region, key, ALL.equals(key) ? region.clear() : region.eviction(key));
         if (runOrIntercept(eviction)) {
             postponing.add(region);
@@ -149,6 +158,14 @@ final class CacheChanges implements JoinedResource {
         } else if (clearedOnRollback.add(region)) {
             add(Kind.FILL, region, CacheChanges::nothing, region.clear());
         }
+    }
+
+    /** A {@code putIfAbsent} has succeeded. */
+    void claimed(Region region, Object key) {
+        if (!isFull()) {
+            claimed.add(new Slot(region, key));
+        }
+        stored(region, key, null);
     }
 
     /** The application has stored a value, possibly ahead of its write. If a clear is repeated, the entry is carried across it. */
@@ -200,6 +217,11 @@ final class CacheChanges implements JoinedResource {
         if (changes.isEmpty()) {
             return;
         }
+        changes.stream()
+                .filter(change -> change.kind == Kind.PENDING_PUT || (hasWritten && change.kind == Kind.PUT))
+                .map(change -> change.region.name())
+                .distinct()
+                .forEach(this::warnOfPut);
         Completion completion = new Completion();
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             List<TransactionSynchronization> all =
@@ -211,18 +233,25 @@ final class CacheChanges implements JoinedResource {
         }
     }
 
-    /** A committed row is cached at once, because other requests can change and evict it before the outcome. */
+    private void warnOfPut(String cache) {
+        warnings.report(
+                logger,
+                ("A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache"
+                                + " can keep the older value.")
+                        .formatted(cache),
+                "For values that mirror database rows, use @CacheEvict instead of @CachePut.");
+    }
+
+    /** The result of a lookup is cached at once or never, because other requests can change and evict its row before the outcome. */
     private void postponed(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
-        if (isFill && !thread.mayHaveWritten() && !mayHaveUnflushedChanges()) {
-            attempt(region, put);
-            return;
-        }
-        Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
         if (!isFill) {
+            Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
             change.pending = new SimpleValueWrapper(value);
             index(key, change);
+            LocalRollback.current().puts.add(change);
+        } else if (!thread.mayHaveWritten() && !mayHaveUnflushedChanges()) {
+            attempt(region, put);
         }
-        LocalRollback.current().puts.add(change);
     }
 
     /** A lookup can return a changed entity from the persistence context, before any statement has written it. */

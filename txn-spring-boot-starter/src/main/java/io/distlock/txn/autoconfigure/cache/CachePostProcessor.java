@@ -3,16 +3,21 @@ package io.distlock.txn.autoconfigure.cache;
 import io.distlock.spring.settings.StrictMode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Installs the tracking of caches. It has priority, because Spring creates the cache interceptor along with other post-processors. Thread-safe. */
 final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
 
+    private static final Log logger = LogFactory.getLog(CachePostProcessor.class);
     private static final boolean HAS_MYBATIS = ClassUtils.isPresent(
             "org.apache.ibatis.session.SqlSessionFactory", CachePostProcessor.class.getClassLoader());
 
@@ -30,6 +35,21 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
     @Override
     public int getOrder() {
         return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (!(bean instanceof Cache || bean instanceof CacheManager)
+                && !bean.getClass().getName().startsWith("org.springframework.")
+                && hasCacheField(bean.getClass())) {
+            warnings.report(
+                    logger,
+                    ("Bean '%s' keeps a Cache in a field. If it uses that cache in a distributed transaction, its entries do not follow the"
+                                    + " outcome and can be outdated.")
+                            .formatted(name),
+                    "Call CacheManager.getCache for each use, or use the cache annotations.");
+        }
+        return bean;
     }
 
     @Override
@@ -53,5 +73,13 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
             MyBatisCaches.install(bean, warnings);
         }
         return bean;
+    }
+
+    private static boolean hasCacheField(Class<?> type) {
+        try {
+            return ReflectionUtils.findField(type, null, Cache.class) != null;
+        } catch (IllegalStateException missingFieldType) {
+            return false;
+        }
     }
 }

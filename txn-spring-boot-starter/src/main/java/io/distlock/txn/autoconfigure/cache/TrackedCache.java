@@ -101,7 +101,7 @@ final class TrackedCache implements Cache {
         ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
         CacheChanges changes = CacheChanges.current(warnings);
         if (changes != null && present == null) {
-            changes.stored(region, key, null);
+            changes.claimed(region, key);
         }
         return present;
     }

@@ -4,9 +4,10 @@ import io.distlock.spring.LibraryInternals;
 import java.util.function.Predicate;
 import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
 
-/** Recognizes libraries by the call stack, where JDBC does not reveal their intent. Used only inside distributed transactions. */
+/** Recognizes libraries by the call stack, where JDBC does not reveal their intent. */
 final class CallStack {
 
     /** Enough for several wrappers and routers between a library and its pool. */
@@ -48,6 +49,15 @@ final class CallStack {
                         .filter(frame -> frame.getMethodName().equals("getTransaction"))
                         .isPresent())
                 && !includesIsolatedWork();
+    }
+
+    /** Whether Spring asks for a resource key through a second AOP proxy. */
+    static boolean includesOuterProxy() {
+        return STACK.walk(frames -> frames.limit(LOOKUP_FRAMES_MAX)
+                        .takeWhile(frame -> frame.getDeclaringClass() != TransactionSynchronizationUtils.class)
+                        .filter(frame -> frame.getMethodName().equals("getWrappedObject"))
+                        .count())
+                > 1;
     }
 
     /** MyBatis commits by itself unless it sees a transaction. */

@@ -49,7 +49,7 @@ final class DataSourceProxies {
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
         NameMatchMethodPointcutAdvisor identity =
-                new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> resourceKey(target));
+                new NameMatchMethodPointcutAdvisor(new ResourceKeyLookup(target, warnings));
         identity.setMappedName("getWrappedObject");
         factory.addAdvisor(identity);
         factory.setFrozen(true); // other methods then call the target directly
@@ -73,14 +73,6 @@ final class DataSourceProxies {
         } catch (SQLException e) {
             return Optional.empty();
         }
-    }
-
-    /** Spring asks for this key before it looks for the thread's connection. */
-    private static Object resourceKey(DataSource target) {
-        Object key = target instanceof InfrastructureProxy proxy ? proxy.getWrappedObject() : target;
-        JoinedTransaction.current()
-                .ifPresent(transaction -> transaction.locals().beforeConnectionLookup(key));
-        return key;
     }
 
     private static boolean isHikari(DataSource dataSource) {

@@ -137,7 +137,7 @@ final class JoinedWarnings {
     void sharedResourceKey(String name) {
         lenient.report(
                 logger,
-                "DataSource '%s' and another bean are AOP proxies of the same pool. Inside a local transaction, Spring gives both the same connection."
+                "DataSource '%s' and another object are AOP proxies of the same pool. Inside a local transaction, Spring gives both the same connection."
                         .formatted(name),
                 "If one of them prepares its connections differently, implement it as a DelegatingDataSource.");
     }

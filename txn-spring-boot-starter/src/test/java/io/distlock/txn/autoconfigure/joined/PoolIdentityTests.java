@@ -7,13 +7,20 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -26,6 +33,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Pools, routers and wrappers behave as in plain Spring. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class PoolIdentityTests {
 
     private final DataSource east = database();
@@ -44,6 +52,35 @@ class PoolIdentityTests {
             router.afterPropertiesSet();
 
             assertOneSession(context, Propagation.NOT_SUPPORTED);
+        });
+    }
+
+    @Test
+    void sessionStateWithoutATransactionIsReported(CapturedOutput output) {
+        managing(east).run(context -> {
+            JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+            commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SELECT 1")));
+            assertOneSession(context, Propagation.REQUIRES_NEW);
+            assertThat(output).doesNotContain("relies on session state");
+
+            commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SET @n = 7")));
+
+            assertThat(output).contains("relies on session state");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondProxyOfAPoolIsReported(boolean proxyTargetClass, CapturedOutput output) {
+        managing(east).run(context -> {
+            ProxyFactory factory = new ProxyFactory(context.getBean(DataSource.class));
+            factory.setProxyTargetClass(proxyTargetClass);
+            assertJoins(context);
+            assertThat(output).doesNotContain("AOP proxies of the same pool");
+
+            in(context, Propagation.REQUIRED, () -> insert((DataSource) factory.getProxy(), "of tenant"));
+
+            assertThat(output).contains("AOP proxies of the same pool");
         });
     }
 

@@ -4,6 +4,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
@@ -12,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
@@ -23,6 +27,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tracking a cache must not change what its direct users get. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class ProgrammaticCacheTests {
 
     @Test
@@ -48,6 +53,47 @@ class ProgrammaticCacheTests {
                             .join();
                 }));
         assertThat(shared.get("a", String.class)).isNull();
+    }
+
+    @Test
+    void cacheThatServesAsALockIsReported(CapturedOutput output) {
+        with(new ConcurrentMapCache("stock"))
+                .run(context -> commit(context, () -> {
+                    Cache cache = context.getBean(CacheManager.class).getCache("stock");
+                    cache.putIfAbsent("mutex", "mine");
+                    cache.evict("other");
+                    assertThat(output).doesNotContain("putIfAbsent");
+                    cache.evict("mutex");
+                }));
+
+        assertThat(output).contains("uses putIfAbsent and then evicts");
+    }
+
+    @Test
+    void putIsReportedIfTheTransactionWrites(CapturedOutput output) {
+        with(new ConcurrentMapCache("stock")).run(context -> {
+            Runnable put =
+                    () -> context.getBean(CacheManager.class).getCache("stock").put("a", List.of("new"));
+            commit(context, put);
+            assertThat(output).doesNotContain("puts a value");
+
+            commit(context, () -> {
+                put.run();
+                JoinedApplication.insert(context.getBean(DataSource.class), "new");
+            });
+
+            assertThat(output).contains("puts a value into cache 'stock'");
+        });
+    }
+
+    @Test
+    void cacheInAFieldIsReported(CapturedOutput output) {
+        record Prices(Cache cache) {}
+        Cache cache = new ConcurrentMapCache("stock");
+
+        with(cache).withBean("prices", Prices.class, () -> new Prices(cache)).run(context -> assertThat(output)
+                .containsOnlyOnce("keeps a Cache")
+                .contains("Bean 'prices'"));
     }
 
     @Test

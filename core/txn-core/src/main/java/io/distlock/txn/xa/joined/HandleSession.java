@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandleSession {
 
+    private static final Set<String> LAST_ID_FUNCTIONS = Set.of("last_insert_id", "lastval", "currval");
+
     private final JoinedWork.Context context;
 
     /** Includes what closed handles have left in the branch, as they would in a pooled connection. */
@@ -76,6 +78,17 @@ final class HandleSession {
                 : executeChange(state, change, autoCommit, statement);
         state.overriddenLocally(text.localSettings());
         return result;
+    }
+
+    /** For a statement whose neighbors would share its session without a distributed transaction, but now use other handles. */
+    void warnIfRequired(BorrowedConnection connection, StatementText text) throws SQLException {
+        if (SessionChange.isPossible(text)
+                && (!SessionChange.of(text, connection.product()).equals(SessionChange.NONE)
+                        || text.functions().stream().anyMatch(LAST_ID_FUNCTIONS::contains))) {
+            context.warn(
+                    "relies on session state in a method with propagation NOT_SUPPORTED. Each statement there can get another connection.",
+                    "Use REQUIRES_NEW, or @DistributedTransaction(propagation = NOT_SUPPORTED).");
+        }
     }
 
     /** A JDBC setter is about to replace the schema that SQL has selected. */

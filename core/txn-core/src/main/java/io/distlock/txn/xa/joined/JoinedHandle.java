@@ -181,6 +181,12 @@ final class JoinedHandle implements InvocationHandler {
         if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
             BorrowedConnection connection = beginOnOwn();
             work.missedWrites().check(pool, null, text);
+            if (autoCommit
+                    && !isJoining()
+                    && role.get() != Role.ISOLATED
+                    && work.context().leavesCommitsToTransaction()) {
+                session.warnIfRequired(connection, text);
+            }
             Invocations.Call tracked = () -> session.execute(connection, text, autoCommit, execution);
             return isJoining() ? tracked.run() : executeBesideBranch(statement, text, tracked);
         }

@@ -1,0 +1,53 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.core.InfrastructureProxy;
+
+/**
+ * Returns the key under which Spring binds the connections of a pool's proxy. An AOP proxy around that proxy inherits the key, which
+ * matters if the application uses both. Only the call stack reveals this, so the first lookups and a sample of the later ones inspect it.
+ * Thread-safe.
+ */
+final class ResourceKeyLookup implements MethodInterceptor {
+
+    private static final int SAMPLE_INTERVAL = 1024;
+
+    private final DataSource target;
+    private final JoinedWarnings warnings;
+    private final AtomicInteger inspections = new AtomicInteger();
+
+    private volatile boolean isUsedDirectly;
+    private volatile boolean isUsedThroughProxy;
+
+    ResourceKeyLookup(DataSource target, JoinedWarnings warnings) {
+        this.target = target;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public Object invoke(MethodInvocation invocation) {
+        if (inspections.get() < SAMPLE_INTERVAL || ThreadLocalRandom.current().nextInt(SAMPLE_INTERVAL) == 0) {
+            inspectCaller();
+        }
+        Object key = target instanceof InfrastructureProxy proxy ? proxy.getWrappedObject() : target;
+        JoinedTransaction.current()
+                .ifPresent(transaction -> transaction.locals().beforeConnectionLookup(key));
+        return key;
+    }
+
+    private void inspectCaller() {
+        inspections.updateAndGet(count -> Math.min(count + 1, SAMPLE_INTERVAL));
+        if (CallStack.includesOuterProxy()) {
+            isUsedThroughProxy = true;
+        } else {
+            isUsedDirectly = true;
+        }
+        if (isUsedDirectly && isUsedThroughProxy) {
+            warnings.sharedResourceKey(target.getClass().getSimpleName());
+        }
+    }
+}
