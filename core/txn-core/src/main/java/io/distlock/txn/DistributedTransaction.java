@@ -52,7 +52,7 @@ public @interface DistributedTransaction {
 
     /**
      * Declares that no remote call of the transaction needs the writes of another call or of its callers, which it cannot see. This
-     * allows calls to different handlers of one database, and callbacks. It applies where the transaction begins, for all services.
+     * allows different handlers and callbacks to use different rows of one table. It applies where the transaction begins, for all services.
      */
     boolean independentCalls() default false;
 

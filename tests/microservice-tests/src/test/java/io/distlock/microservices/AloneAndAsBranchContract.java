@@ -361,7 +361,10 @@ abstract class AloneAndAsBranchContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"skipping, not reentrant across calls", "jdbc, the likely holder is an earlier call"})
+    @CsvSource({
+        "skipping, not reentrant across calls",
+        "jdbc, an earlier call of this transaction has changed the same row"
+    })
     void callThatWaitsForItsSiblingFailsAndNamesIt(String handler, String message, CapturedOutput output) {
         String sku = item();
 

@@ -53,7 +53,7 @@ import org.springframework.web.client.RestClient;
 @ExtendWith(OutputCaptureExtension.class)
 class LockWaitIT {
 
-    private static final String CAUSE = "The likely cause is a deadlock across services";
+    private static final String CAUSE = "timed out waiting for a row lock";
     private static final String SETTING = DatabaseServer.isPostgres()
             ? "SELECT setting::bigint FROM pg_settings WHERE name = 'lock_timeout'"
             : "SELECT @@SESSION.innodb_lock_wait_timeout * 1000";

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks which handlers of a transaction have written to which databases, as far as one initiator or incoming call knows. Each call is a
  * branch of its own and cannot see the writes of the others. A correct handler tolerates that for calls to itself, as it does for concurrent
- * requests. Any other use of a database with such writes is a conflict. The writes travel with requests and responses, so a check sends no
- * statement. Thread-safe.
+ * requests. Any other use of a table with such writes is a conflict. The writes travel with requests and responses, together with the reason
+ * for a rejection and the calls whose writes were undone. Thread-safe.
  */
 public final class DatabaseWrites {
 
@@ -59,26 +60,33 @@ public final class DatabaseWrites {
      * @param database a {@link Database#location}
      * @param handler empty if the server does not reveal it
      * @param byCaller whether the writer is waiting for the call that receives this write
+     * @param names the tables and routines that it has used; empty if they are unknown
      */
-    public record Write(String database, String service, String handler, boolean byCaller) {}
+    public record Write(
+            String database, String service, String handler, boolean byCaller, Optional<Set<String>> names) {}
 
     /**
      * What a request or response carries.
      *
-     * @param rejection why the called service, or one that it called, rejected a conflict
+     * @param rejection why the called service, or one that it called, rejected work
+     * @param undone describes the calls that reported success, although all their writes were rolled back
      */
-    public record Summary(Mode mode, List<Write> writes, Optional<String> rejection) {
+    public record Summary(Mode mode, List<Write> writes, Optional<String> rejection, List<String> undone) {
 
         public Summary {
             writes = List.copyOf(writes);
+            undone = List.copyOf(undone);
         }
     }
 
     private record Role(Policy policy, Mode mode, Supplier<String> handler, List<Write> received) {}
 
+    private record OwnBranch(BooleanSupplier hasWritten, Supplier<Optional<Set<String>>> names) {}
+
     private final Transaction transaction;
-    private final Map<Database, BooleanSupplier> own = new ConcurrentHashMap<>();
+    private final Map<Database, OwnBranch> own = new ConcurrentHashMap<>();
     private final Set<Write> ofCallees = new CopyOnWriteArraySet<>();
+    private final Set<String> undone = new CopyOnWriteArraySet<>();
     private volatile @Nullable Role role;
     private volatile @Nullable String rejection;
     private volatile @Nullable List<Write> finalWrites;
@@ -110,18 +118,23 @@ public final class DatabaseWrites {
                 request.map(Summary::writes).orElse(List.of()));
     }
 
-    /** Registers a branch of this process. Any thread may ask whether it has written. */
-    public void track(Database database, BooleanSupplier hasWritten) {
-        own.put(database, hasWritten);
+    /** Registers a branch of this process. Any thread may ask whether and what it has written. */
+    public void track(Database database, BooleanSupplier hasWritten, Supplier<Optional<Set<String>>> names) {
+        own.put(database, new OwnBranch(hasWritten, names));
     }
 
     /** Whether this process, or a service that it has called, is known to have written. */
     public boolean hasWritten() {
-        return !ofCallees.isEmpty() || own.values().stream().anyMatch(BooleanSupplier::getAsBoolean);
+        return !ofCallees.isEmpty()
+                || own.values().stream().anyMatch(branch -> branch.hasWritten().getAsBoolean());
     }
 
-    /** Reports a conflict before a statement. A rejection dooms the transaction, so that catching it does not help. */
-    public void checkUse(Database database) {
+    /**
+     * Reports a conflict before a statement. A rejection dooms the transaction, so that catching it does not help.
+     *
+     * @param conflict explains why the statement may depend on a write to the same database, if it may
+     */
+    public void checkUse(Database database, Function<Write, Optional<String>> conflict) {
         Role current = role;
         if (current == null
                 || current.mode() == Mode.IGNORE
@@ -136,13 +149,15 @@ public final class DatabaseWrites {
                         current.received().stream().filter(write -> conflicts(write, service, handler)),
                         ofCallees.stream())
                 .filter(write -> write.database().equals(location))
-                .forEach(write -> report(
-                        current,
-                        "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction."
-                                .formatted(
-                                        describe(service, handler),
-                                        database.name(),
-                                        describe(write.service(), write.handler()))));
+                .forEach(write -> conflict.apply(write)
+                        .ifPresent(reason -> report(
+                                current,
+                                "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction. %s"
+                                        .formatted(
+                                                describe(service, handler),
+                                                database.name(),
+                                                describe(write.service(), write.handler()),
+                                                reason))));
     }
 
     /** Describes the writes so far to a service that is about to be called; empty if nothing is checked. */
@@ -152,14 +167,47 @@ public final class DatabaseWrites {
                     .flatMap(writes -> writes.stream())
                     .distinct();
             return new Summary(
-                    current.mode(), current.mode() == Mode.IGNORE ? List.of() : all.toList(), Optional.empty());
+                    current.mode(),
+                    current.mode() == Mode.IGNORE ? List.of() : all.toList(),
+                    Optional.empty(),
+                    List.of());
         });
     }
 
     /** Records the response of a call whose vote counts. */
     public void called(Summary response) {
         ofCallees.addAll(response.writes());
-        response.rejection().ifPresent(reason -> rejection = reason);
+        undone.addAll(response.undone());
+    }
+
+    /** Records why work of this process or of a called service was rejected, for the callers up to the initiator. */
+    public void rejected(String reason) {
+        rejection = reason;
+    }
+
+    public Optional<String> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    /** Records that this incoming call reports success, although all its writes were rolled back. */
+    public void undone() {
+        Role current = role;
+        if (current != null) {
+            undone.add(describe(current.policy().service(), current.handler().get()));
+        }
+    }
+
+    /** Called in the initiator. */
+    void committed() {
+        Role current = role;
+        if (current != null) {
+            undone.forEach(call -> current.policy()
+                    .report(
+                            "A distributed transaction committed without the work of %s, which was rolled back there although the call reported success."
+                                    .formatted(call),
+                            "If that is a failure, let the exception leave the handler, or check the response and throw in the caller.",
+                            false));
+        }
     }
 
     /** Ends the application's work for an incoming call. Later statements, such as that of an outcome marker, do not count. */
@@ -176,10 +224,12 @@ public final class DatabaseWrites {
     public Optional<Summary> forResponse() {
         Role current = role;
         List<Write> written = finalWrites;
-        List<Write> writes = written == null || transaction.rollbackCause().isPresent() ? List.of() : written;
-        return current == null || (writes.isEmpty() && rejection == null)
+        boolean counts = transaction.rollbackCause().isEmpty();
+        List<Write> writes = written != null && counts ? written : List.of();
+        return current == null || (writes.isEmpty() && rejection == null && undone.isEmpty())
                 ? Optional.empty()
-                : Optional.of(new Summary(current.mode(), writes, Optional.ofNullable(rejection)));
+                : Optional.of(
+                        new Summary(current.mode(), writes, rejection(), counts ? List.copyOf(undone) : List.of()));
     }
 
     private List<Write> ownWrites(Role current, boolean byCaller) {
@@ -187,12 +237,13 @@ public final class DatabaseWrites {
             return List.of();
         }
         return own.entrySet().stream()
-                .filter(branch -> branch.getValue().getAsBoolean())
+                .filter(branch -> branch.getValue().hasWritten().getAsBoolean())
                 .map(branch -> new Write(
                         branch.getKey().location(),
                         current.policy().service(),
                         current.handler().get(),
-                        byCaller))
+                        byCaller,
+                        branch.getValue().names().get()))
                 .toList();
     }
 
@@ -208,7 +259,7 @@ public final class DatabaseWrites {
 
     private static boolean conflicts(Write write, String service, String handler) {
         return write.byCaller()
-                || !write.service().equals(service)
+                || !write.service().equalsIgnoreCase(service)
                 || (!handler.isEmpty()
                         && !write.handler().isEmpty()
                         && !write.handler().equals(handler));

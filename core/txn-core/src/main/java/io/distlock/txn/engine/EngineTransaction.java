@@ -210,7 +210,11 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public Outcome commit() {
-        return endAndWait(protocol::commit);
+        Outcome result = endAndWait(protocol::commit);
+        if (result instanceof Outcome.Committed) {
+            writes.committed();
+        }
+        return result;
     }
 
     @Override

@@ -9,9 +9,13 @@ import io.distlock.txn.spi.Vote;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One call to another service. Ends once, with {@link #answered}, {@link #failed} or {@link #discarded}. Thread-safe. */
 public final class OutgoingCall {
+
+    private static final Logger log = LoggerFactory.getLogger(OutgoingCall.class);
 
     private final AdoptingTransaction transaction;
     private final BranchId branch;
@@ -60,11 +64,13 @@ public final class OutgoingCall {
         CallAnswer.Read read = CallAnswer.read(keys, answers, context);
         if (read instanceof CallAnswer.Read.Accepted accepted) {
             List<VotedBranch> votes = accepted.answer().votes();
-            WritesHeader.RESPONSE.read(keys, context, writes).ifPresent(transaction.writes()::called);
+            Optional<DatabaseWrites.Summary> summary = WritesHeader.RESPONSE.read(keys, context, writes);
+            summary.ifPresent(transaction.writes()::called);
+            String cause = reportRejection(summary);
             if (votes.get(0).vote() == Vote.ROLLBACK) {
                 transaction.setRollbackOnly(
                         new TransactionRolledBackException("Service '%s' voted to roll back branch %s after %s. %s"
-                                .formatted(context.audience(), branch, exchange.get(), cause(writes))));
+                                .formatted(context.audience(), branch, exchange.get(), cause)));
             }
             transaction.answered(branch, votes);
         } else if (read instanceof CallAnswer.Read.Refused refused) {
@@ -78,15 +84,12 @@ public final class OutgoingCall {
     }
 
     /**
-     * Explains an error response, as far as the service has revealed its cause.
+     * Explains an error response, as far as the service has revealed its cause. Logs that cause, and keeps it for the initiator.
      *
      * @param writes all values of the header {@link RemoteHeaders#WRITES}
      */
     public String cause(List<String> writes) {
-        return WritesHeader.RESPONSE
-                .read(keys, context, writes)
-                .flatMap(DatabaseWrites.Summary::rejection)
-                .orElse("The log of that service has the cause.");
+        return reportRejection(WritesHeader.RESPONSE.read(keys, context, writes));
     }
 
     /** There was no response, or one without a vote. The branch rolls back in the background. */
@@ -97,5 +100,14 @@ public final class OutgoingCall {
     /** The response has a vote that must not count. The branch rolls back. */
     public void discarded(Throwable cause) {
         transaction.discarded(branch, cause);
+    }
+
+    private String reportRejection(Optional<DatabaseWrites.Summary> summary) {
+        Optional<String> rejection = summary.flatMap(DatabaseWrites.Summary::rejection);
+        rejection.ifPresent(reason -> {
+            log.warn("Service '{}' reports for branch {}: {}", context.audience(), branch, reason);
+            transaction.writes().rejected("Service '%s' reports: %s".formatted(context.audience(), reason));
+        });
+        return rejection.orElse("The log of that service has the cause.");
     }
 }

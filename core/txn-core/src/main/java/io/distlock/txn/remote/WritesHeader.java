@@ -9,11 +9,16 @@ import io.distlock.txn.engine.DatabaseWrites.Write;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The two directions of the header {@link RemoteHeaders#WRITES}. The nonce ties a value to its call. Any other value counts as absent,
@@ -29,22 +34,16 @@ enum WritesHeader {
     private static final int REJECTION_LENGTH_MAX = 1024;
     private static final int WRITE_FIELDS = 4;
 
-    /** Leaves out the writes that do not fit. */
+    /** Earlier releases read these two entries as writes to no database, and drop their content when they pass them on. */
+    private static final String NAMES = "@@@T";
+
+    private static final String UNDONE = "@@@U";
+
+    /** If the content is too long, it leaves out names first, which only makes the check stricter, and then the last writes. */
     String write(RemoteKeys keys, CallContext call, Summary summary) {
         String rejection =
                 summary.rejection().map(text -> ";r=" + encodeRejection(text)).orElse("");
-        StringJoiner writes = new StringJoiner(",");
-        for (Write write : summary.writes()) {
-            String text = String.join(
-                    "@",
-                    encode(write.database()),
-                    encode(write.service()),
-                    encode(write.handler()),
-                    write.byCaller() ? "C" : "E");
-            if (writes.length() + text.length() + rejection.length() < CONTENT_LENGTH_MAX) {
-                writes.add(text);
-            }
-        }
+        String writes = entries(summary, CONTENT_LENGTH_MAX - rejection.length());
         String mode = summary.mode().name().toLowerCase(Locale.ROOT);
         return SignedHeader.WRITES.write(keys, "n=" + call.nonce() + ";m=" + mode + ";w=" + writes + rejection, name());
     }
@@ -56,26 +55,75 @@ enum WritesHeader {
             return Optional.empty();
         }
         Matcher fields = verified.fields();
+        List<String> entries = fields.group("w").isEmpty()
+                ? List.of()
+                : List.of(fields.group("w").split(",", -1));
         try {
             return Optional.of(new Summary(
                     Mode.valueOf(fields.group("m").toUpperCase(Locale.ROOT)),
-                    writes(fields.group("w")),
-                    Optional.ofNullable(fields.group("r")).map(WritesHeader::decode)));
+                    writes(entries),
+                    Optional.ofNullable(fields.group("r")).map(WritesHeader::decode),
+                    entries.stream()
+                            .flatMap(entry -> contentOf(entry, UNDONE).stream())
+                            .toList()));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
     }
 
-    private static List<Write> writes(String text) {
+    private static String entries(Summary summary, int lengthMax) {
+        Map<String, Optional<Set<String>>> writes = new LinkedHashMap<>();
+        for (Write write : summary.writes()) {
+            String entry = String.join(
+                    "@",
+                    encode(write.database()),
+                    encode(write.service()),
+                    encode(write.handler()),
+                    write.byCaller() ? "C" : "E");
+            writes.merge(
+                    entry,
+                    write.names(),
+                    (first, second) -> first.flatMap(some -> second.map(others ->
+                            Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet()))));
+        }
+        summary.undone().forEach(call -> writes.put(UNDONE + encode(call), Optional.empty()));
+        int roomForNames = lengthMax - String.join(",", writes.keySet()).length();
+        StringJoiner all = new StringJoiner(",");
+        for (Map.Entry<String, Optional<Set<String>>> write : writes.entrySet()) {
+            String entry = write.getKey();
+            String names = write.getValue()
+                    .map(known -> "," + NAMES + encode(String.join(" ", known)))
+                    .orElse("");
+            if (names.length() < roomForNames) {
+                roomForNames -= names.length();
+                entry += names;
+            }
+            if (all.length() + entry.length() < lengthMax) {
+                all.add(entry);
+            }
+        }
+        return all.toString();
+    }
+
+    private static List<Write> writes(List<String> entries) {
         List<Write> writes = new ArrayList<>();
-        for (String write : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-            String[] parts = write.split("@", -1);
+        for (int i = 0; i < entries.size(); i++) {
+            String[] parts = entries.get(i).split("@", -1);
             if (parts.length != WRITE_FIELDS) {
                 throw new IllegalArgumentException("Not a write");
             }
-            writes.add(new Write(decode(parts[0]), decode(parts[1]), decode(parts[2]), parts[3].equals("C")));
+            if (!parts[0].isEmpty()) {
+                Optional<Set<String>> names = contentOf(i + 1 < entries.size() ? entries.get(i + 1) : "", NAMES)
+                        .map(text -> text.isEmpty() ? Set.of() : Set.copyOf(List.of(text.split(" ", -1))));
+                writes.add(
+                        new Write(decode(parts[0]), decode(parts[1]), decode(parts[2]), parts[3].equals("C"), names));
+            }
         }
         return writes;
+    }
+
+    private static Optional<String> contentOf(String entry, String prefix) {
+        return entry.startsWith(prefix) ? Optional.of(decode(entry.substring(prefix.length()))) : Optional.empty();
     }
 
     private static String encodeRejection(String text) {

@@ -1,12 +1,15 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.AdoptingTransaction;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,18 +103,28 @@ public final class ConnectionLockWait {
     }
 
     /**
-     * Logs the likely cause if work failed because the limit expired.
+     * Logs the remedies if work failed because the limit expired, and reports them to the caller. The database does not name the holder.
      *
      * @param elapsed how long the work ran, which tells the limit from {@code NOWAIT}
+     * @param earlierCalls the prepared branches of the same transaction in this database
      */
-    public static void explain(Transaction transaction, Duration limit, Duration elapsed, Throwable failure) {
-        if (elapsed.compareTo(limit.dividedBy(2)) >= 0 && isLockTimeout(failure)) {
-            log.warn(
-                    "Transaction {} timed out waiting for a row lock; its limit is {} ms. The likely cause is a deadlock across services,"
-                            + " which no database detects. Call services and update rows in the same order in all transactions."
-                            + " If the row is only contended, raise distlock.txn.lock-wait",
-                    transaction.id(),
-                    limit.toMillis());
+    public static void explain(
+            Transaction transaction, Duration limit, Duration elapsed, Throwable failure, List<BranchId> earlierCalls) {
+        if (elapsed.compareTo(limit.dividedBy(2)) < 0 || !isLockTimeout(failure)) {
+            return;
+        }
+        String message =
+                ("Transaction %s timed out waiting for a row lock; its limit is %d ms. If the row is in high demand, shorten the"
+                                + " transactions or raise distlock.txn.lock-wait. If transactions wait for each other, make them call services"
+                                + " and update rows in the same order.")
+                        .formatted(transaction.id(), limit.toMillis());
+        if (!earlierCalls.isEmpty()) {
+            message += " If an earlier call of this transaction has changed the same row, combine the calls: "
+                    + earlierCalls;
+        }
+        log.warn(message);
+        if (transaction instanceof AdoptingTransaction adopting) {
+            adopting.writes().rejected(message);
         }
     }
 

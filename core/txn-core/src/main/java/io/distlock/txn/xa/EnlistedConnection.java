@@ -23,7 +23,7 @@ final class EnlistedConnection {
         this.branch = branch;
         this.connection = branch.connection();
         this.owner = owner;
-        this.writes = new EnlistedWrites(owner.transaction(), participant.sessions());
+        this.writes = new EnlistedWrites(owner.transaction(), participant.sessions(), connection);
     }
 
     Connection connection() {
@@ -49,9 +49,7 @@ final class EnlistedConnection {
                     case "isWrapperFor" ->
                         ((Class<?>) arguments[0]).isInstance(proxy) || connection.isWrapperFor((Class<?>) arguments[0]);
                     case "unwrap" ->
-                        ((Class<?>) arguments[0]).isInstance(proxy)
-                                ? proxy
-                                : connection.unwrap((Class<?>) arguments[0]);
+                        ((Class<?>) arguments[0]).isInstance(proxy) ? proxy : unwrap((Class<?>) arguments[0]);
                     default -> call(closed.get(), method, arguments);
                 });
     }
@@ -88,6 +86,11 @@ final class EnlistedConnection {
         return result instanceof Statement statement && owner.lockWaits().mayApply()
                 ? LockWaitStatement.wrap(method.getReturnType(), statement, owner.lockWaits(), branch.lockWait())
                 : result;
+    }
+
+    private Object unwrap(Class<?> type) throws SQLException {
+        writes.unwrapped();
+        return connection.unwrap(type);
     }
 
     private SQLException managed(String method) {

@@ -5,13 +5,15 @@ import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.Statement;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the statements of an {@link EnlistedConnection} to the {@link DatabaseWrites} of its transaction. Thread-safe. */
+/** Reports the statements of an {@link EnlistedConnection} to the {@link DatabaseWrites} of its transaction. Used by one thread at a time. */
 final class EnlistedWrites {
 
     private static final Logger log = LoggerFactory.getLogger(EnlistedWrites.class);
@@ -19,13 +21,17 @@ final class EnlistedWrites {
 
     private final @Nullable DatabaseWrites writes;
     private final DatabaseWrites.Database database;
+    private final Connection connection;
+    private final BranchWrites written = new BranchWrites();
+    private final TableConflicts conflicts = new TableConflicts();
     private volatile boolean hasWritten;
 
-    EnlistedWrites(Transaction transaction, DatabaseWrites.Database database) {
+    EnlistedWrites(Transaction transaction, DatabaseWrites.Database database, Connection connection) {
         this.writes = transaction instanceof AdoptingTransaction adopting ? adopting.writes() : null;
         this.database = database;
+        this.connection = connection;
         if (writes != null) {
-            writes.track(database, () -> hasWritten);
+            writes.track(database, () -> hasWritten, written::names);
         }
     }
 
@@ -35,20 +41,31 @@ final class EnlistedWrites {
         if (writes == null || !CREATORS.contains(method.getName())) {
             return call.run();
         }
-        writes.checkUse(database);
-        if (!hasWritten && SqlEffect.ofCreation(method, arguments) != SqlEffect.READ) {
-            written(arguments);
+        SqlEffect effect = SqlEffect.ofCreation(method, arguments);
+        if (arguments != null && arguments[0] instanceof String sql) {
+            beforeStatement(sql, effect);
+            return call.run();
         }
-        Object result = call.run();
-        return !hasWritten && method.getName().equals("createStatement") && result instanceof Statement plain
-                ? watch(plain)
-                : result;
+        return watch((Statement) Objects.requireNonNull(call.run()), effect);
+    }
+
+    /** The driver's own API can write to any table. */
+    void unwrapped() {
+        written.addUndetermined();
+    }
+
+    private void beforeStatement(String sql, SqlEffect effect) {
+        Objects.requireNonNull(writes).checkUse(database, write -> conflicts.find(connection, sql, write.names()));
+        if (effect != SqlEffect.READ) {
+            warnIfCommitting(sql);
+            written.add(sql);
+            hasWritten = true;
+        }
     }
 
     /** The state of the session reveals a later commit, but not one that the first statement contains. */
-    private void written(@Nullable Object @Nullable [] arguments) {
-        hasWritten = true;
-        if (arguments != null && arguments[0] instanceof String sql && SqlEffect.isCommittingScript(sql)) {
+    private void warnIfCommitting(String sql) {
+        if (!hasWritten && SqlEffect.isCommittingScript(sql)) {
             log.warn(
                     "A transaction runs a script that contains COMMIT in '{}', so a rollback does not undo its changes. Remove BEGIN and"
                             + " COMMIT from it, or run it with propagation NOT_SUPPORTED",
@@ -57,7 +74,7 @@ final class EnlistedWrites {
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
-    private Object watch(Statement statement) {
+    private Object watch(Statement statement, SqlEffect least) {
         return Proxy.newProxyInstance(
                 EnlistedWrites.class.getClassLoader(), new Class<?>[] {Statement.class}, (proxy, method, arguments) -> {
                     String name = method.getName();
@@ -66,9 +83,8 @@ final class EnlistedWrites {
                     }
                     if ((name.startsWith("execute") || name.equals("addBatch"))
                             && arguments != null
-                            && arguments[0] instanceof String sql
-                            && SqlEffect.of(sql) != SqlEffect.READ) {
-                        written(arguments);
+                            && arguments[0] instanceof String sql) {
+                        beforeStatement(sql, least.and(SqlEffect.of(sql)));
                     }
                     return Invocations.forward(statement, method, arguments);
                 });

@@ -1,12 +1,12 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The limits on the row lock waits of one transaction. Thread-safe. */
@@ -16,19 +16,25 @@ public final class LockWaits {
 
     private volatile @Nullable Duration always;
     private volatile @Nullable Duration acrossServices;
+    private volatile List<BranchId> earlierCalls = List.of();
 
     public LockWaits(Transaction transaction) {
         this.transaction = transaction;
     }
 
-    /** Limits the waits of statements that are created from now on. */
+    /** Limits the waits of statements that are created from now on. A {@linkplain #limitAcrossServices configured limit} replaces this value. */
     public void limit(Duration limit) {
         always = limit;
     }
 
-    /** As {@link #limit}, but only once the transaction spans services. The shorter of both limits applies. */
+    /** As {@link #limit}, but only once the transaction spans services.  */
     public void limitAcrossServices(Duration limit) {
         acrossServices = limit;
+    }
+
+    /** Records the prepared branches of the same transaction, which a timeout then names as possible holders. */
+    public void follows(List<BranchId> branches) {
+        earlierCalls = branches;
     }
 
     boolean isLimitedAcrossServices() {
@@ -51,16 +57,15 @@ public final class LockWaits {
         try {
             return statement.run();
         } catch (SQLException e) {
-            if (isLimitedAcrossServices()) {
-                ConnectionLockWait.explain(transaction, limit.get(), before.minus(transaction.remaining()), e);
-            }
+            ConnectionLockWait.explain(
+                    transaction, limit.get(), before.minus(transaction.remaining()), e, earlierCalls);
             throw e;
         }
     }
 
     private Optional<Duration> current() {
         boolean spansServices = transaction instanceof AdoptingTransaction adopting && adopting.spansServices();
-        return Stream.concat(Stream.ofNullable(always), Stream.ofNullable(spansServices ? acrossServices : null))
-                .min(Comparator.naturalOrder());
+        return Optional.ofNullable(
+                isLimitedAcrossServices() && (spansServices || always != null) ? acrossServices : always);
     }
 }

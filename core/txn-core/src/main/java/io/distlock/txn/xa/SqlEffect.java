@@ -76,7 +76,7 @@ public enum SqlEffect {
         int at = 0;
         while (at < sql.length()) {
             char c = sql.charAt(at);
-            int end = "escape".equals(previous) && isLoneBackslash(sql, at) ? at + 3 : endOfToken(sql, at);
+            int end = endOfToken(sql, at, previous);
             if (end < 0) {
                 return UNKNOWN;
             }
@@ -126,6 +126,15 @@ public enum SqlEffect {
     /** The greater of two effects. */
     public SqlEffect and(SqlEffect other) {
         return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** Whether a word before a parenthesis is a keyword, a type, or a built-in function without side effects. */
+    static boolean isBuiltIn(String word) {
+        return BEFORE_PARENTHESIS.contains(word);
+    }
+
+    static int endOfToken(String sql, int start, @Nullable String previousWord) {
+        return "escape".equals(previousWord) && isLoneBackslash(sql, start) ? start + 3 : endOfToken(sql, start);
     }
 
     /** Negative for text that is unterminated, or that the supported databases would split differently. */
@@ -183,11 +192,11 @@ public enum SqlEffect {
         return sql.startsWith("'\\'", at) && !sql.startsWith("'", at + 3);
     }
 
-    private static boolean isWordPart(char c) {
+    static boolean isWordPart(char c) {
         return c == '_' || c > Byte.MAX_VALUE || Character.isLetterOrDigit(c);
     }
 
-    private static Set<String> words(String text) {
+    static Set<String> words(String text) {
         return Set.of(text.split("\\s+", -1));
     }
 }

@@ -152,12 +152,12 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         lockWaits.limit(limit);
     }
 
-    /** As {@link #limitLockWaits}, but only once the transaction spans services. The shorter of both limits applies. */
+    /** As {@link #limitLockWaits}, but only once the transaction spans services. It takes precedence. */
     public void limitLockWaitsAcrossServices(Duration limit) {
         lockWaits.limitAcrossServices(limit);
     }
 
-    LockWaits lockWaits() {
+    public LockWaits lockWaits() {
         return lockWaits;
     }
 

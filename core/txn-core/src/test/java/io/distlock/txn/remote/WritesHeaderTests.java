@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +19,12 @@ class WritesHeaderTests {
     private static final CallContext CALL = call("AAECAwQFBgcICQoLDA0ODw");
     private static final Summary SUMMARY = new Summary(
             Mode.REJECT,
-            List.of(new Write("a1", "order", "transaction 'a@b,c;d'", true), new Write("b2", "stock", "", false)),
-            Optional.of("POST /caf\u00e9/{id} is rejected"));
+            List.of(
+                    new Write("a1", "order", "transaction 'a@b,c;d'", true, Optional.of(Set.of("shop.Item", "f()"))),
+                    new Write("b2", "stock", "", false, Optional.empty()),
+                    new Write("c3", "stock", "", false, Optional.of(Set.of()))),
+            Optional.of("POST /caf\u00e9/{id} is rejected"),
+            List.of("POST /a,b in service 'stock'"));
 
     @Test
     void summaryIsReadAsItWasWritten() {
@@ -44,16 +49,69 @@ class WritesHeaderTests {
     @Test
     void longSummaryKeepsItsFirstWritesAndTheStartOfItsRejection() {
         List<Write> writes = IntStream.range(100, 200)
-                .mapToObj(number -> new Write("a1", "stock", "POST /items/" + number, false))
+                .mapToObj(number -> new Write("a1", "stock", "POST /items/" + number, false, Optional.empty()))
                 .toList();
         String header = WritesHeader.RESPONSE.write(
-                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.of("/".repeat(1000))));
+                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.of("/".repeat(1000)), List.of()));
 
         Summary read =
                 WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)).orElseThrow();
 
         assertThat(read.writes()).startsWith(writes.get(0)).hasSizeLessThan(writes.size());
         assertThat(read.rejection()).contains("/".repeat(341));
+    }
+
+    @Test
+    void namesNeverDisplaceAWrite() {
+        List<Write> writes = IntStream.range(0, 40)
+                .mapToObj(number ->
+                        new Write("a1", "stock", "POST /" + number, false, Optional.of(Set.of("t".repeat(60)))))
+                .toList();
+
+        List<Write> read = transfer(writes);
+
+        assertThat(read).hasSameSizeAs(writes).startsWith(writes.get(0));
+        assertThat(read.get(39).names()).isEmpty();
+    }
+
+    @Test
+    void namesOfOneHandlerAreMergedAndUnknownOnesPrevail() {
+        Write item = new Write("a1", "stock", "POST /", false, Optional.of(Set.of("item")));
+        Write cart = new Write("a1", "stock", "POST /", false, Optional.of(Set.of("cart")));
+        Write unknown = new Write("a1", "stock", "POST /", false, Optional.empty());
+
+        assertThat(transfer(List.of(item, cart)).get(0).names()).contains(Set.of("item", "cart"));
+        assertThat(transfer(List.of(item, unknown, cart))).containsExactly(unknown);
+    }
+
+    /** That release requires four fields per entry, and writes the last one back as C or E. */
+    @Test
+    void valueThatAnEarlierReleasePassedOnKeepsItsWritesWithoutNames() {
+        String entries = WritesHeader.REQUEST.write(Clocks.KEYS, CALL, SUMMARY).replaceAll(".*;w=([^;]*);.*", "$1");
+        assertThat(entries.split(",", -1)).allMatch(entry -> entry.split("@", -1).length == 4);
+        String relayed = SignedHeader.WRITES.write(
+                Clocks.KEYS,
+                "n=" + CALL.nonce() + ";m=reject;w=" + entries.replaceAll("@[^@,C][^@,]*(?=,|$)", "@E"),
+                "REQUEST");
+
+        List<Write> read = WritesHeader.REQUEST
+                .read(Clocks.KEYS, CALL, List.of(relayed))
+                .orElseThrow()
+                .writes();
+
+        assertThat(read)
+                .allMatch(write -> write.names().isEmpty())
+                .extracting(Write::byCaller)
+                .containsExactly(true, false, false);
+    }
+
+    private static List<Write> transfer(List<Write> writes) {
+        String header = WritesHeader.REQUEST.write(
+                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.empty(), List.of()));
+        return WritesHeader.REQUEST
+                .read(Clocks.KEYS, CALL, List.of(header))
+                .orElseThrow()
+                .writes();
     }
 
     private static CallContext call(String nonce) {

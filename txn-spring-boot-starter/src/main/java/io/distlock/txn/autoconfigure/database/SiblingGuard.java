@@ -1,17 +1,20 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.xa.LockWaits;
 import io.distlock.txn.xa.PreparedSiblings;
 import io.distlock.txn.xa.XaParticipant;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +24,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiblingGuard implements JoinedResource {
 
-    /** For work that may wait for earlier work of the same request. InnoDB checks once a second, so the wait ends within five. */
+    /** For work that may wait for earlier work of the same request, if {@code distlock.txn.lock-wait} has no value. */
     public static final Duration LOCK_WAIT = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(SiblingGuard.class);
 
     private final IncomingCall call;
     private final XaParticipant resource;
-    private @Nullable PreparedSiblings siblings;
+    private boolean hasChecked;
 
     private SiblingGuard(IncomingCall call, XaParticipant resource) {
         this.call = call;
@@ -36,32 +39,43 @@ public final class SiblingGuard implements JoinedResource {
     }
 
     /**
-     * Checks before the first connection of an incoming call. Returns true once if there are siblings, so that the caller limits lock waits.
+     * Checks before the first connection of an incoming call. If there are siblings, it ensures that lock waits have a limit.
      *
      * @param warned whether the resource has logged its warning about callers that do not describe their writes
      */
-    public static boolean findsSiblings(
-            ThreadTransaction current, XaParticipant resource, IntSupplier poolSize, AtomicBoolean warned)
+    public static void check(
+            ThreadTransaction current,
+            XaParticipant resource,
+            IntSupplier poolSize,
+            AtomicBoolean warned,
+            Supplier<LockWaits> lockWaits)
             throws SQLException {
         if (!(current.transaction() instanceof IncomingCall call)
                 || ThreadTransaction.isEnding(call)
                 || call.isFirst()) {
-            return false;
+            return;
         }
         SiblingGuard guard = (SiblingGuard) current.joined(resource, () -> new SiblingGuard(call, resource));
-        boolean found = guard.siblings == null && guard.findsSiblings(poolSize.getAsInt());
-        if (found && !call.knowsEarlierWrites() && warned.compareAndSet(false, true)) {
+        if (guard.hasChecked) {
+            return;
+        }
+        List<BranchId> siblings = guard.findSiblings(poolSize.getAsInt());
+        if (siblings.isEmpty()) {
+            return;
+        }
+        lockWaits.get().limit(LOCK_WAIT);
+        lockWaits.get().follows(siblings);
+        if (!call.knowsEarlierWrites() && warned.compareAndSet(false, true)) {
             log.warn(
                     "Transaction {} calls this service more than once. Each call is a separate XA branch in '{}': it does not see the writes of"
                             + " the others and cannot change the same rows. Combine calls that depend on each other",
                     call.id(),
                     resource.name());
         }
-        return found;
     }
 
     /** @param poolSize 0 if it is unknown */
-    private boolean findsSiblings(int poolSize) throws SQLException {
+    private List<BranchId> findSiblings(int poolSize) throws SQLException {
         PreparedSiblings found;
         try {
             found = PreparedSiblings.of(resource, call.branch());
@@ -75,8 +89,8 @@ public final class SiblingGuard implements JoinedResource {
                                     + " prepared branch on its connection. Combine the calls, or raise spring.datasource.hikari.maximum-pool-size")
                             .formatted(call.id(), poolSize, resource.name()));
         }
-        siblings = found;
-        return !found.branches().isEmpty();
+        hasChecked = true;
+        return found.branches();
     }
 
     @Override
@@ -89,15 +103,5 @@ public final class SiblingGuard implements JoinedResource {
     public void flush() {}
 
     @Override
-    public void ending() {
-        if (siblings != null
-                && !siblings.branches().isEmpty()
-                && call.rollbackCause().isPresent()) {
-            log.warn(
-                    "Call {} rolls back. If it timed out on a row lock, the likely holder is an earlier call of the same transaction: {}."
-                            + " Change each row in one call only",
-                    call.branch(),
-                    siblings.branches());
-        }
-    }
+    public void ending() {}
 }

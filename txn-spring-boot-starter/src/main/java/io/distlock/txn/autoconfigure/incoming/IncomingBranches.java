@@ -5,6 +5,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.manager.Rejections;
 import io.distlock.txn.remote.CoordinatorLookup;
 import io.distlock.txn.remote.Refusal;
 import io.distlock.txn.remote.RemoteBranch;
@@ -125,6 +126,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
 
     /** An exception handler made the response. The vote is no, unless the call did nothing and the status shows the failure. */
     public static void exceptionHandled(RemoteBranch branch, int status, Throwable failure) {
+        Rejections.record(branch.subordinate(), failure);
         if (IncomingTransaction.failureDooms(branch, status)) {
             branch.failed(failure);
         }

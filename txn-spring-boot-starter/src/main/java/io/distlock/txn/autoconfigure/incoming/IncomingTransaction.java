@@ -16,6 +16,7 @@ import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.Rejections;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +82,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
         rollbackCause().ifPresent(this::logRollback);
+        Stream.concat(rollbackCause().stream(), failure.stream()).forEach(cause -> Rejections.record(this, cause));
         return new IncomingBranches.Done(vote, branch.writesHeader(), failure);
     }
 
@@ -175,6 +178,9 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     public Outcome commit() {
         delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
+            if (responseStatus < REDIRECTION && ConnectionWork.current().isUndone()) {
+                delegate.writes().undone();
+            }
             if (ConnectionWork.current().runsLocalTransactions()) {
                 support.warnings().checkCallbacks(); // theirs have only just been registered
             }

@@ -87,9 +87,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         JoinedPool pool = database.pool();
         if (isJoining()) {
             JoinedWorkLimit limit = setup.limits().apply(database.front());
-            if (SiblingGuard.findsSiblings(thread, pool.participant(), limit::size, database.warnedOfSiblings())) {
-                work.lockWaits().limit(SiblingGuard.LOCK_WAIT);
-            }
+            SiblingGuard.check(thread, pool.participant(), limit::size, database.warnedOfSiblings(), work::lockWaits);
             permits.add(limit.enter(transaction.remaining()));
         }
         used.put(pool, database);
@@ -279,6 +277,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public boolean hasUncommittedWrites(boolean hasBranches) {
         return work.hasWritten() || work.otherBranches() != 0;
+    }
+
+    @Override
+    public boolean isUndone() {
+        return (locals.hasRolledBack() || work.hasAttemptedWrites()) && !work.hasRemainingWrites();
     }
 
     @Override

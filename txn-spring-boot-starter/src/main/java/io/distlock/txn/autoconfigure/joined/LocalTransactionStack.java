@@ -88,6 +88,8 @@ final class LocalTransactionStack {
 
     private final Map<DataSource, Route> routesOfCallbacks = new HashMap<>();
 
+    private boolean hasRolledBack;
+
     /** The transaction whose manager is obtaining its connection. */
     private @Nullable Kind beginning;
 
@@ -119,6 +121,11 @@ final class LocalTransactionStack {
 
     boolean isIndependent() {
         return (beginning != null && beginning.isIndependent()) || isIndependent(levels().peek()) || isDisplaced();
+    }
+
+    /** Whether a joined transaction that could write has rolled back. JPA may not have sent its changes by then. */
+    boolean hasRolledBack() {
+        return hasRolledBack;
     }
 
     boolean isBeginningJoined() {
@@ -402,6 +409,7 @@ final class LocalTransactionStack {
             Level ended = levels.pop();
             if (ended.scope() != null && ended.scope().isRolledBack()) {
                 ended.scope().ended();
+                hasRolledBack |= ended.status() != null && !ended.status().isReadOnly();
                 contexts.ifPresent(MethodContexts::localRolledBack);
             }
             if (isIndependent(ended) && !isIndependent(levels.peek())) {

@@ -5,6 +5,7 @@ import io.distlock.txn.xa.ConnectionLockWait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,8 @@ final class LocalLockWait {
     }
 
     void explain(Throwable failure) {
-        ConnectionLockWait.explain(transaction, limit, remainingAtStart.minus(transaction.remaining()), failure);
+        ConnectionLockWait.explain(
+                transaction, limit, remainingAtStart.minus(transaction.remaining()), failure, List.of());
     }
 
     /** To be called before the local transaction ends. A connection that cannot be restored is aborted, and the transaction rolls back. */

@@ -88,6 +88,11 @@ public interface ConnectionWork extends JoinedResource {
     /** The handler has returned. */
     default void beforeVote(boolean canCommit) {}
 
+    /** Whether the handler's work was rolled back locally, and none of its writes remain. */
+    default boolean isUndone() {
+        return false;
+    }
+
     /** Whether a call that has failed may have left work. A mode that cannot tell reads from writes counts both arguments. */
     default boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
         return hasBranches || isServerError;

@@ -96,10 +96,11 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
     }
 
-    /** Passes the exception of the method that began a transaction to its resources, before the transaction ends. */
+    /** Passes the exception of the method that began a transaction to its resources before it ends, and adds the reason of a rejection. */
     public void failed(TransactionStatus status, Throwable failure) {
         if (status instanceof DefaultTransactionStatus own && own.isNewTransaction() && !own.isCompleted()) {
             transaction(own).current().joined().forEach(resource -> resource.failed(failure));
+            Rejections.attach(transaction(own).current().transaction(), failure);
         }
     }
 

@@ -70,9 +70,11 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     @Override
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
-        if (current != null
-                && SiblingGuard.findsSiblings(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings)) {
-            transactions.get().of(current.transaction()).limitLockWaits(SiblingGuard.LOCK_WAIT);
+        if (current != null) {
+            SiblingGuard.check(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings, () -> transactions
+                    .get()
+                    .of(current.transaction())
+                    .lockWaits());
         }
         return super.getConnection();
     }

@@ -4,6 +4,7 @@ import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.xa.BranchConnection;
+import io.distlock.txn.xa.BranchWrites;
 import io.distlock.txn.xa.DelegatingXaResource;
 import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.JoinedPool;
@@ -51,6 +52,7 @@ final class JoinedBranch {
     private final PlainSession session;
     private final BranchConnection connection;
     private final Set<LocalTransaction> open = new HashSet<>();
+    private final BranchWrites writes = new BranchWrites();
     private final Set<String> functions = new HashSet<>();
     private final Map<SessionVariable, Optional<Object>> inheritedVariables = new LinkedHashMap<>();
 
@@ -128,6 +130,10 @@ final class JoinedBranch {
         return borrowed;
     }
 
+    BranchWrites writes() {
+        return writes;
+    }
+
     boolean isXa() {
         return xa != null;
     }
@@ -198,6 +204,7 @@ final class JoinedBranch {
                 work.context().isolationIgnored(pool);
             }
             savepoint = borrowed.connection().setSavepoint();
+            writes.savepointSet(savepoint);
         }
         LocalTransaction local = new LocalTransaction(savepoint);
         open.add(local);
@@ -217,6 +224,7 @@ final class JoinedBranch {
 
         warnOfDifferences(local, text);
         boolean wasEmpty = isEmpty();
+        boolean mayChangeData = text.effect() != SqlEffect.READ && writes.add(text.sql());
         count(local, text);
         try {
             Object result = work.lockWaits().execute(connection.lockWait(), () -> {
@@ -225,6 +233,9 @@ final class JoinedBranch {
                 }
                 return statement.run();
             });
+            if (mayChangeData) {
+                writes.succeeded();
+            }
             if (local == null) {
                 work.missedWrites().committedInBranch(pool, text.writtenTables());
             } else {
@@ -250,6 +261,7 @@ final class JoinedBranch {
 
     /** Records an operation that bypasses the handle, and may write. */
     void countUnknown(@Nullable LocalTransaction local) {
+        writes.addUndetermined();
         count(local, new StatementText(SqlEffect.UNKNOWN, ""));
     }
 
@@ -286,7 +298,12 @@ final class JoinedBranch {
         }
     }
 
-    void rolledBackToSavepoint() {
+    void rolledBackTo(Object savepoint) {
+        writes.rolledBackTo(savepoint);
+        rolledBackToSavepoint();
+    }
+
+    private void rolledBackToSavepoint() {
         connection.lockWait().rolledBackToSavepoint();
         borrowed.namespace().mayHaveRolledBack();
     }
@@ -345,6 +362,9 @@ final class JoinedBranch {
         if (isUnverified && !(hasWork() && hasCertainWork)) {
             isUnverified = false;
             session.work().hasWritten(functions).ifPresent(hasWritten -> {
+                if (hasWritten && !hasWork()) {
+                    writes.addUndetermined();
+                }
                 changes = hasWritten ? Math.max(changes, 1) : 0;
                 hasCertainWork = hasWritten;
             });
@@ -366,6 +386,7 @@ final class JoinedBranch {
     private void verifyEmpty() throws SQLException {
         try {
             if (isUnverified && !session.work().confirmEmpty()) {
+                writes.addUndetermined();
                 changes = 1;
                 hasCertainWork = true;
             }
@@ -449,6 +470,7 @@ final class JoinedBranch {
         }
         versionAtStart = borrowed.state().version();
         functions.clear();
+        writes.clear();
         changes = 0;
         isUnverified = false;
         hasRead = false;
@@ -549,7 +571,7 @@ final class JoinedBranch {
                 requireUsable();
                 borrowed.connection().rollback(start);
                 borrowed.connection().releaseSavepoint(start);
-                rolledBackToSavepoint();
+                rolledBackTo(start);
                 borrowed.rolledBack(versionBefore);
                 changes = changesBefore;
             } catch (SQLException e) {

@@ -168,14 +168,19 @@ final class JoinedHandle implements InvocationHandler {
 
     /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(JoinedStatement statement, StatementText text, Invocations.Call execution) throws Throwable {
+    Object execute(JoinedStatement statement, StatementText text, Invocations.Call unchecked) throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
         SqlEffect effect = text.effect();
-        if (isJoining()) {
-            work.checkUse(pool);
-        } else if (local == null && role.get() != Role.ISOLATED) {
+        boolean joins = isJoining();
+        Invocations.Call execution = () -> {
+            if (joins) {
+                work.checkUse(pool, statement.connection(), text.sql());
+            }
+            return unchecked.run();
+        };
+        if (!joins && local == null && role.get() != Role.ISOLATED) {
             beforeIndependent(effect);
         }
         if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
@@ -415,9 +420,11 @@ final class JoinedHandle implements InvocationHandler {
         Object result = Invocations.forward(connection.connection(), method, arguments);
         if (result != null) {
             session.savepointSet(result);
+            activeBranch().ifPresent(branch -> branch.writes().savepointSet(result));
         } else if (method.getName().equals("rollback") && arguments != null) {
-            activeBranch().ifPresent(JoinedBranch::rolledBackToSavepoint);
-            session.rolledBackTo(Objects.requireNonNull(arguments[0]), connection);
+            Object savepoint = Objects.requireNonNull(arguments[0]);
+            activeBranch().ifPresent(branch -> branch.rolledBackTo(savepoint));
+            session.rolledBackTo(savepoint, connection);
         }
         return result;
     }

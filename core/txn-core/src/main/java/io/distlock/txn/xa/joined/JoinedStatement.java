@@ -88,6 +88,10 @@ final class JoinedStatement implements InvocationHandler {
         return statement.getFetchSize() != 0;
     }
 
+    Connection connection() {
+        return connection.connection();
+    }
+
     boolean isOn(@Nullable BorrowedConnection other) {
         return connection.equals(other);
     }

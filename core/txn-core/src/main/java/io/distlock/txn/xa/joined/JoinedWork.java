@@ -6,9 +6,11 @@ import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.JoinedPool;
 import io.distlock.txn.xa.LockWaits;
+import io.distlock.txn.xa.TableConflicts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,6 +90,7 @@ public final class JoinedWork {
     private final LockWaits lockWaits;
     private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
     private final Set<JoinedHandle> handles = new HashSet<>();
+    private final Map<JoinedPool, TableConflicts> conflicts = new HashMap<>();
     private final MissedWrites missedWrites;
     private int withdrawableBranches;
     private boolean isCommitting;
@@ -139,6 +142,16 @@ public final class JoinedWork {
     /** Whether a branch holds work, or has run a write that was undone. */
     public boolean hasWritten() {
         return branches.values().stream().anyMatch(JoinedBranch::hasWritten);
+    }
+
+    /** Whether a write was sent, even if it failed or was rolled back. */
+    public boolean hasAttemptedWrites() {
+        return branches.values().stream().anyMatch(branch -> branch.writes().wasAttempted());
+    }
+
+    /** Whether a write has succeeded and was not rolled back. Row locks and settings do not count. */
+    public boolean hasRemainingWrites() {
+        return branches.values().stream().anyMatch(branch -> branch.writes().remains());
     }
 
     /** Counts the statements that have certainly written. It only grows. */
@@ -214,9 +227,11 @@ public final class JoinedWork {
     }
 
     /** Reports a statement that would miss the writes of another call. */
-    void checkUse(JoinedPool pool) {
+    void checkUse(JoinedPool pool, Connection connection, String sql) {
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().checkUse(pool.database());
+            adopting.writes().checkUse(pool.database(), write -> conflicts
+                    .computeIfAbsent(pool, any -> new TableConflicts())
+                    .find(connection, sql, write.names()));
         }
     }
 
@@ -230,7 +245,7 @@ public final class JoinedWork {
         JoinedBranch branch = JoinedBranch.begin(this, pool, connection, isolation);
         branches.put(pool, branch);
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().track(pool.database(), branch::hasWork);
+            adopting.writes().track(pool.database(), branch::hasWork, branch.writes()::names);
         }
         return branch;
     }

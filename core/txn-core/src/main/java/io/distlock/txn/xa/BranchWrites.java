@@ -1,0 +1,86 @@
+package io.distlock.txn.xa;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What the statements of one branch have written, according to their SQL. Confined to the thread of the transaction, apart from {@link
+ * #names}.
+ */
+public final class BranchWrites {
+
+    private static final int NAMES_MAX = 100;
+
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private final Map<Object, Boolean> atSavepoints = new WeakHashMap<>();
+
+    private volatile boolean hasStatements;
+    private volatile boolean isUndetermined;
+    private boolean wasAttempted;
+    private boolean remains;
+
+    /**
+     * Records a statement other than a plain read, before it runs. The tables of a query count too, because it locks or updates their rows.
+     *
+     * @return whether it may change data
+     */
+    public boolean add(String sql) {
+        hasStatements = true;
+        SqlNames statement = SqlNames.of(sql).orElse(null);
+        if (statement == null || names.size() > NAMES_MAX) {
+            isUndetermined = true;
+            wasAttempted = true;
+            return true;
+        }
+        boolean hasTargets = !statement.targets().isEmpty();
+        names.addAll(hasTargets ? statement.targets() : statement.tables());
+        names.addAll(statement.routines());
+        wasAttempted |= hasTargets;
+        return hasTargets || !statement.routines().isEmpty();
+    }
+
+    /** Records that the application has access to the driver, or that the server reports a write that no statement explains. */
+    public void addUndetermined() {
+        isUndetermined = true;
+        remains = true;
+    }
+
+    /** A statement that may change data has succeeded. */
+    public void succeeded() {
+        remains = true;
+    }
+
+    public void savepointSet(Object savepoint) {
+        atSavepoints.put(savepoint, remains);
+    }
+
+    public void rolledBackTo(Object savepoint) {
+        remains = atSavepoints.getOrDefault(savepoint, remains);
+    }
+
+    /** The branch is empty again. */
+    public void clear() {
+        names.clear();
+        hasStatements = false;
+        isUndetermined = false;
+        remains = false;
+    }
+
+    /** Whether a write was sent, even if it failed or was rolled back. */
+    public boolean wasAttempted() {
+        return wasAttempted;
+    }
+
+    /** Whether a write has succeeded and was not rolled back. */
+    public boolean remains() {
+        return remains;
+    }
+
+    /** Returns the tables and routines, as {@link SqlNames} lists them; empty if they are unknown. */
+    public Optional<Set<String>> names() {
+        return isUndetermined || !hasStatements ? Optional.empty() : Optional.of(Set.copyOf(names));
+    }
+}

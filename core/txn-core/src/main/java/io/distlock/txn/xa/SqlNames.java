@@ -1,0 +1,260 @@
+package io.distlock.txn.xa;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The tables and routines that a statement names. It can list too many, such as common table expressions, but never too few. A name keeps
+ * its qualifier, and is in lower case unless it was quoted.
+ *
+ * @param tables all that it uses
+ * @param targets those of the tables that it may change
+ * @param routines each with the suffix {@link #ROUTINE}
+ */
+record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
+
+    static final String ROUTINE = "()";
+
+    private static final Set<String> STATEMENTS = SqlEffect.words(
+            "select with values table insert update delete merge replace set reset show use savepoint release rollback");
+    private static final Set<String> BEFORE_TABLE =
+            SqlEffect.words("into only lateral ignore low_priority high_priority delayed");
+    private static final Set<String> SUBQUERIES = SqlEffect.words("select with values table");
+
+    /** After these, a keyword begins no clause: FOR UPDATE, DO UPDATE, IS DISTINCT FROM. */
+    private static final Set<String> BEFORE_PHRASE = SqlEffect.words("for do then distinct as");
+
+    /** Further words that a parenthesis can follow, and that use no table. */
+    private static final Set<String> NOT_ROUTINES = SqlEffect.words(
+            "value set conflict key insert returning nextval currval lastval last_insert_id row_count set_config current_setting sysdate");
+
+    /** PostgreSQL truncates longer names. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_-]{1,63}(?:\\.[\\p{L}\\p{N}_-]{1,63})?");
+
+    /** Empty for procedure calls, DDL, unusual names, and text that the supported databases would split differently. */
+    static Optional<SqlNames> of(String sql) {
+        List<Token> tokens = tokenize(sql);
+        return tokens.isEmpty() ? Optional.empty() : new Parser().parse(tokens);
+    }
+
+    private static List<Token> tokenize(String sql) {
+        List<Token> tokens = new ArrayList<>();
+        Token previous = Token.SEPARATOR;
+        for (int at = 0, end; at < sql.length(); at = end) {
+            end = SqlEffect.endOfToken(sql, at, previous.keyword());
+            if (end < 0) {
+                return List.of();
+            }
+            if (Character.isWhitespace(sql.charAt(at)) || sql.startsWith("/*", at) || sql.startsWith("--", at)) {
+                continue;
+            }
+            Token token = Token.of(sql.substring(at, end));
+            int size = tokens.size();
+            if (token.isName()
+                    && previous.is(".")
+                    && size > 1
+                    && tokens.get(size - 2).isQualifier()) {
+                token = new Token("", tokens.get(size - 2).name() + "." + token.name());
+                tokens.subList(size - 2, size).clear();
+            }
+            tokens.add(token);
+            previous = token;
+        }
+        return tokens;
+    }
+
+    /**
+     * A word, symbol or literal.
+     *
+     * @param keyword empty if it is quoted or qualified
+     * @param name empty for a symbol or literal
+     */
+    private record Token(String keyword, String name) {
+
+        static final Token SEPARATOR = new Token(";", "");
+
+        static Token of(String text) {
+            char first = text.charAt(0);
+            if (first == '"' || first == '`') {
+                return new Token("", text.substring(1, text.length() - 1));
+            }
+            String word = first == '\'' ? "" : text.toLowerCase(Locale.ROOT);
+            return new Token(word, SqlEffect.isWordPart(first) ? word : "");
+        }
+
+        boolean is(String text) {
+            return keyword.equals(text);
+        }
+
+        boolean isName() {
+            return !name.isEmpty();
+        }
+
+        /** A number can end with a dot. */
+        boolean isQualifier() {
+            return isName() && (keyword.isEmpty() || !name.chars().allMatch(Character::isDigit));
+        }
+    }
+
+    /** The state inside one pair of parentheses. */
+    private static final class Level {
+
+        /** False for the arguments of a function, where FROM precedes no table. */
+        boolean isStatement;
+
+        boolean isInTableList;
+        boolean expectsTable;
+        boolean namesTargets;
+    }
+
+    private static final class Parser {
+
+        private final SqlNames names = new SqlNames(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        private final Deque<Level> outer = new ArrayDeque<>();
+        private Level level = new Level();
+        private boolean hasBegun;
+        private boolean lacksTarget;
+
+        Optional<SqlNames> parse(List<Token> tokens) {
+            for (int i = 0; i < tokens.size(); i++) {
+                Token previous = i == 0 ? Token.SEPARATOR : tokens.get(i - 1);
+                if (!accept(
+                        previous,
+                        tokens.get(i),
+                        i + 1 < tokens.size() && tokens.get(i + 1).is("("))) {
+                    return Optional.empty();
+                }
+            }
+            boolean isPlain = Stream.concat(names.tables.stream(), names.routines.stream())
+                    .allMatch(name ->
+                            PLAIN_NAME.matcher(name.replace(ROUTINE, "")).matches());
+            return isPlain && !lacksTarget && outer.isEmpty() ? Optional.of(names) : Optional.empty();
+        }
+
+        /** Returns false if the statement is not understood. */
+        private boolean accept(Token previous, Token token, boolean hasArguments) {
+            if (token.is(";")) {
+                hasBegun = false;
+                level = new Level();
+                return !lacksTarget;
+            }
+            if (token.is("(") || token.is("[")) {
+                open();
+                return true;
+            }
+            if (token.is(")") || token.is("]")) {
+                if (outer.isEmpty()) {
+                    return false;
+                }
+                level = outer.pop();
+                return true;
+            }
+            if (!hasBegun && !STATEMENTS.contains(token.keyword())) {
+                return false;
+            }
+            hasBegun = true;
+            if (level.expectsTable && !SUBQUERIES.contains(token.keyword())) {
+                return acceptTable(token, hasArguments);
+            }
+            level.expectsTable = false;
+            if (hasArguments) {
+                addRoutine(token);
+            }
+            boolean isPhrase = BEFORE_PHRASE.contains(previous.keyword()) || (previous.is("key") && token.is("update"));
+            if (!isPhrase || token.is(",")) {
+                acceptKeyword(token.keyword(), hasArguments);
+            }
+            return true;
+        }
+
+        private void open() {
+            Level inner = new Level();
+            inner.expectsTable = level.expectsTable;
+            inner.isInTableList = level.expectsTable;
+            inner.namesTargets = level.expectsTable && level.namesTargets;
+            level.expectsTable = false;
+            outer.push(level);
+            level = inner;
+        }
+
+        private boolean acceptTable(Token token, boolean hasArguments) {
+            if (BEFORE_TABLE.contains(token.keyword())) {
+                return true;
+            }
+            level.expectsTable = false;
+            if (hasArguments && level.isInTableList) {
+                addRoutine(token);
+                return token.isName();
+            }
+            names.tables.add(token.name());
+            if (level.namesTargets) {
+                names.targets.add(token.name());
+                lacksTarget = false;
+            }
+            level.namesTargets &= level.isInTableList;
+            return token.isName();
+        }
+
+        private void acceptKeyword(String keyword, boolean hasArguments) {
+            switch (keyword) {
+                case "insert", "replace", "merge", "into" -> {
+                    if (!hasArguments) {
+                        beginWrite(true, false);
+                    }
+                }
+                case "update" -> beginWrite(true, true);
+                case "delete" -> beginWrite(false, false);
+                case "from", "using" -> {
+                    if (level.isStatement) {
+                        beginTableList();
+                    }
+                }
+                case "join", "table" -> beginTableList();
+                case ",", "straight_join" -> level.expectsTable = level.isInTableList;
+                case "select", "where", "group", "order", "having", "limit" -> {
+                    level.isStatement |= keyword.equals("select");
+                    endTableList();
+                }
+                case "set" -> {
+                    if (level.namesTargets) {
+                        endTableList();
+                    }
+                }
+                case "values" -> level.isInTableList &= level.isStatement;
+                default -> {}
+            }
+        }
+
+        private void beginWrite(boolean expectsTable, boolean isList) {
+            lacksTarget = true;
+            level.isStatement = true;
+            level.namesTargets = true;
+            level.expectsTable = expectsTable;
+            level.isInTableList = isList;
+        }
+
+        private void beginTableList() {
+            level.isInTableList = true;
+            level.expectsTable = true;
+        }
+
+        private void endTableList() {
+            level.isInTableList = false;
+            level.namesTargets = false;
+        }
+
+        private void addRoutine(Token token) {
+            if (token.isName() && !SqlEffect.isBuiltIn(token.keyword()) && !NOT_ROUTINES.contains(token.keyword())) {
+                names.routines.add(token.name() + ROUTINE);
+            }
+        }
+    }
+}

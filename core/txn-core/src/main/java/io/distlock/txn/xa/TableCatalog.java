@@ -1,0 +1,163 @@
+package io.distlock.txn.xa;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up what the names of {@link SqlNames} stand for. It uses the application's connection, because the pool may have no other. One
+ * instance serves one call, so a migration takes effect at once. Confined to one thread at a time.
+ */
+final class TableCatalog {
+
+    /** The queries return these names. */
+    enum Kind {
+        /** An ordinary table. */
+        TABLE,
+        /** Even a read can reach other tables, as with a view or a partition. */
+        INDIRECT,
+        /** A write runs code of the schema. */
+        TRIGGER,
+        /** A foreign key passes changes on to another table. */
+        CASCADE,
+        ROUTINE
+    }
+
+    /** The child is the table that a cascade changes. */
+    private record Fact(Kind kind, String child) {}
+
+    /** Covers all schemas, because calls can have different search paths. */
+    private static final String POSTGRES =
+            """
+    WITH wanted AS (SELECT CAST(unnest(ARRAY[:names]) AS name) AS name),
+    relation AS (SELECT c.oid, relname, relkind, relhasrules, relrowsecurity, relhassubclass FROM pg_catalog.pg_class c
+        JOIN wanted ON relname = name JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+        WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> 'information_schema')
+    SELECT relname, CASE WHEN relkind = 'r' AND NOT (relhasrules OR relrowsecurity OR relhassubclass)
+        AND NOT EXISTS (SELECT FROM pg_catalog.pg_inherits WHERE inhrelid = r.oid) THEN 'TABLE' ELSE 'INDIRECT' END, relname FROM relation r
+    UNION SELECT relname, 'TRIGGER', relname FROM relation r JOIN pg_catalog.pg_trigger ON tgrelid = r.oid AND NOT tgisinternal
+    UNION SELECT relname, 'TRIGGER', relname FROM relation r
+        JOIN (SELECT tableoid AS class, oid, adrelid FROM pg_catalog.pg_attrdef
+            UNION ALL SELECT tableoid, oid, conrelid FROM pg_catalog.pg_constraint) part ON adrelid = r.oid
+        JOIN pg_catalog.pg_depend ON classid = part.class AND objid = part.oid
+        JOIN pg_catalog.pg_proc p ON refclassid = p.tableoid AND refobjid = p.oid AND probin IS NULL
+    UNION SELECT r.relname, 'CASCADE', child.relname FROM relation r
+        JOIN pg_catalog.pg_constraint ON confrelid = r.oid AND (confupdtype NOT IN ('a', 'r') OR confdeltype NOT IN ('a', 'r'))
+        JOIN pg_catalog.pg_class child ON child.oid = conrelid
+    UNION SELECT proname, 'ROUTINE', proname FROM pg_catalog.pg_proc JOIN wanted ON proname = name
+        JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace
+        WHERE (nspname <> 'pg_catalog' AND (probin IS NULL OR provolatile <> 'i')) OR proname ~ 'to_xml|^lo_|^ts_stat'""";
+
+    private static final String MYSQL =
+            """
+    SELECT * FROM (
+    SELECT CONVERT(TABLE_NAME USING utf8mb4) AS name, IF(TABLE_TYPE = 'BASE TABLE', 'TABLE', 'INDIRECT') AS kind,
+        CONVERT('' USING utf8mb4) AS child FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()
+    UNION ALL SELECT CONVERT(EVENT_OBJECT_TABLE USING utf8mb4), 'TRIGGER', '' FROM information_schema.TRIGGERS
+        WHERE EVENT_OBJECT_SCHEMA = DATABASE()
+    UNION ALL SELECT CONVERT(REFERENCED_TABLE_NAME USING utf8mb4), 'CASCADE', CONVERT(TABLE_NAME USING utf8mb4)
+        FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = DATABASE()
+        AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))
+    UNION ALL SELECT CONVERT(ROUTINE_NAME USING utf8mb4), 'ROUTINE', '' FROM information_schema.ROUTINES
+        WHERE ROUTINE_SCHEMA = DATABASE()
+    ) facts WHERE name IN (:names)""";
+
+    private static final String H2 =
+            """
+    SELECT * FROM (
+    SELECT TABLE_NAME AS NAME, CASE TABLE_TYPE WHEN 'BASE TABLE' THEN 'TABLE' ELSE 'INDIRECT' END AS KIND, '' AS CHILD
+        FROM INFORMATION_SCHEMA.TABLES WHERE UPPER(TABLE_SCHEMA) <> 'INFORMATION_SCHEMA'
+    UNION SELECT SYNONYM_NAME, 'INDIRECT', '' FROM INFORMATION_SCHEMA.SYNONYMS
+    UNION SELECT EVENT_OBJECT_TABLE, 'TRIGGER', '' FROM INFORMATION_SCHEMA.TRIGGERS
+    UNION SELECT P.TABLE_NAME, 'CASCADE', C.TABLE_NAME FROM INFORMATION_SCHEMA.REFERENTIAL_CONSTRAINTS R
+        JOIN INFORMATION_SCHEMA.TABLE_CONSTRAINTS P ON P.CONSTRAINT_NAME = R.UNIQUE_CONSTRAINT_NAME
+        JOIN INFORMATION_SCHEMA.TABLE_CONSTRAINTS C ON C.CONSTRAINT_NAME = R.CONSTRAINT_NAME
+        WHERE UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION')
+    UNION SELECT ROUTINE_NAME, 'ROUTINE', '' FROM INFORMATION_SCHEMA.ROUTINES
+    ) WHERE CAST(NAME AS VARCHAR_IGNORECASE) IN (:names)""";
+
+    private final Map<String, Set<Fact>> facts = new HashMap<>();
+    private final Set<String> loaded = new HashSet<>();
+    private @Nullable MySqlGrants grants;
+
+    /** Returns the form in which names are compared: without qualifier and suffix, in lower case. */
+    static String keyOf(String name) {
+        return unqualified(name).toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Sends one query for the names that are new.
+     *
+     * @throws SQLException also if the catalog may be incomplete
+     */
+    void load(Connection pooled, Collection<String> names) throws SQLException {
+        List<String> missing =
+                names.stream().filter(name -> !loaded.contains(name)).toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        // A filter such as Druid's rejects queries of the catalog.
+        Connection connection = pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
+        String query = queryFor(connection, missing)
+                .replace(":names", String.join(", ", Collections.nCopies(missing.size(), "?")));
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            for (int i = 0; i < missing.size(); i++) {
+                statement.setString(i + 1, unqualified(missing.get(i)));
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    facts.computeIfAbsent(keyOf(rows.getString(1)), any -> new HashSet<>())
+                            .add(new Fact(Kind.valueOf(rows.getString(2)), rows.getString(3)));
+                }
+            }
+        }
+        loaded.addAll(missing);
+    }
+
+    boolean is(String name, Kind kind) {
+        return factsOf(name, kind).findAny().isPresent();
+    }
+
+    Stream<String> cascadesOf(String table) {
+        return factsOf(table, Kind.CASCADE).map(Fact::child);
+    }
+
+    private Stream<Fact> factsOf(String name, Kind kind) {
+        return facts.getOrDefault(keyOf(name), Set.of()).stream().filter(fact -> fact.kind() == kind);
+    }
+
+    private String queryFor(Connection connection, List<String> names) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return switch (product) {
+            case "PostgreSQL" -> POSTGRES;
+            case "H2" -> H2;
+            case "MySQL", "MariaDB" -> {
+                if (grants == null) {
+                    grants = MySqlGrants.of(connection);
+                }
+                for (String name : names) {
+                    grants.requireVisible(name);
+                }
+                yield MYSQL;
+            }
+            default ->
+                throw new SQLFeatureNotSupportedException("the catalog of %s is not supported".formatted(product));
+        };
+    }
+
+    private static String unqualified(String name) {
+        return name.substring(name.lastIndexOf('.') + 1).replace(SqlNames.ROUTINE, "");
+    }
+}

@@ -1,0 +1,99 @@
+package io.distlock.txn.xa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.Random;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SqlNamesTests {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+    SELECT stock, `order` FROM item i, shop."Cart" c ORDER BY a, b           | item shop.Cart |      |
+    SELECT key FROM a JOIN b ON a.x = ARRAY[1, 2], (c, d) LIMIT ?, ?         | a b c d        |      |
+    SELECT 1. FROM a USE INDEX FOR ORDER BY (i), b STRAIGHT_JOIN c           | a b c          |      |
+    SELECT extract(year FROM a.day), 'from b' FROM a /* , c */ FOR UPDATE    | a              |      |
+    SELECT * FROM (VALUES (1), (?)) v, LATERAL price(1), a WHERE x IN (TABLE b) | a b         |      | price()
+    INSERT IGNORE INTO `order` (a) VALUES (?), (now()) ON DUPLICATE KEY UPDATE a = 1, b = 2 | order | order |
+    INSERT INTO a(x) SELECT tax(x) FROM b ON CONFLICT (x) DO UPDATE SET x = 1 | a b           | a    | tax()
+    REPLACE a VALUE (replace(?, 'a', 'b'))                                   | a              | a    |
+    UPDATE a SET x = 1, stock = (SELECT y FROM b) FROM c WHERE x = 1         | a b c          | a    |
+    UPDATE a, b JOIN (SELECT x FROM c) d ON 1 = 1 SET b.x = 1                | a b c          | a b  |
+    DELETE x FROM a x JOIN b ON 1 = 1 WHERE y IN (SELECT y FROM c)           | a b c          | a b  |
+    WITH d AS (DELETE FROM a RETURNING x) INSERT INTO b SELECT x FROM d      | a b d          | a b  |
+    MERGE INTO a USING b ON a.x = b.x WHEN MATCHED THEN DELETE               | a b            | a    |
+    UPDATE a SET x = 1; DELETE FROM ONLY b;                                  | a b            | a b  |
+    SET search_path = a, b                                                   |                |      |
+    SELECT nextval('a')                                                      |                |      |
+    """)
+    void namesAreFound(String sql, @Nullable String tables, @Nullable String targets, @Nullable String routines) {
+        assertThat(SqlNames.of(sql)).contains(new SqlNames(names(tables), names(targets), names(routines)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "CALL p()",
+                "{call p}",
+                "SELECT 1; TRUNCATE a",
+                "DELETE a",
+                "SELECT * FROM \"a b\"",
+                "SELECT * FROM {oj a LEFT JOIN b}",
+                "SELECT 1 /*! FROM a */",
+                "SELECT 1)"
+            })
+    void otherStatementsAreUndetermined(String sql) {
+        assertThat(SqlNames.of(sql)).isEmpty();
+    }
+
+    @Test
+    void everyTableOfARandomQueryIsFoundAndTruncatedTextDoesNotThrow() {
+        for (int seed = 0; seed < 2_000; seed++) {
+            Random random = new Random(seed);
+            Set<String> tables = new HashSet<>();
+            String sql = "SELECT x FROM " + source(random, tables, 4);
+
+            assertThat(SqlNames.of(sql).orElseThrow().tables()).as(sql).containsAll(tables);
+            SqlNames.of(sql.substring(0, random.nextInt(sql.length())))
+                    .ifPresent(names -> assertThat(names.targets()).as(sql).isEmpty());
+        }
+    }
+
+    private static String source(Random random, Set<String> tables, int depth) {
+        if (random.nextInt(depth + 1) == 0) {
+            String table = "t" + tables.size();
+            tables.add(table);
+            return pick(random, "@", "\"@\" a", "`@` AS a", "/* where */ @", "@ FORCE INDEX (i, j)")
+                    .replace("@", table);
+        }
+        return pick(
+                        random,
+                        "<, >",
+                        "(< LEFT JOIN > USING (x))",
+                        "< JOIN > ON a.order = ')'",
+                        "(SELECT 1, 2 FROM < GROUP BY x, y) s, >",
+                        "(SELECT (SELECT 1 FROM <) FROM > WHERE x IS DISTINCT FROM y) s",
+                        "(WITH c AS (SELECT 1 FROM <) SELECT 1 UNION SELECT 2 FROM >) s")
+                .replace("<", source(random, tables, depth - 1))
+                .replace(">", source(random, tables, depth - 1));
+    }
+
+    private static String pick(Random random, String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    private static Set<String> names(@Nullable String text) {
+        return text == null ? Set.of() : SqlEffect.words(text);
+    }
+}

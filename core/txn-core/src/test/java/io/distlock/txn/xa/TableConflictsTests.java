@@ -1,0 +1,39 @@
+package io.distlock.txn.xa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The catalog of H2, on which applications run their own tests. */
+class TableConflictsTests {
+
+    @ParameterizedTest
+    @CsvSource({
+        "SELECT * FROM users, none",
+        "SELECT * FROM line, table 'line'",
+        "SELECT * FROM carts, is a view",
+        "SELECT root(4), routine"
+    })
+    void catalogRevealsIndirectUse(String sql, String conflict) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:");
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    """
+    CREATE TABLE cart (id INT PRIMARY KEY); CREATE TABLE users (id INT REFERENCES cart);
+    CREATE TABLE line (id INT REFERENCES cart ON DELETE CASCADE); CREATE VIEW carts AS SELECT * FROM cart;
+    CREATE ALIAS root FOR 'java.lang.Math.sqrt'""");
+
+            assertThat(new TableConflicts()
+                            .find(connection, sql, Optional.of(Set.of("cart")))
+                            .orElse("none"))
+                    .contains(conflict);
+        }
+    }
+}

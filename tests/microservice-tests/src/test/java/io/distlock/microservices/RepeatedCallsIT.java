@@ -1,0 +1,330 @@
+package io.distlock.microservices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.distlock.devservers.DatabaseServer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.server.ResponseStatusException;
+
+/** Which sequences of calls are accepted, and what the initiator learns about the others. */
+@Tag("database")
+@ExtendWith(OutputCaptureExtension.class)
+class RepeatedCallsIT {
+
+    private static final String TAKE = "UPDATE item SET n = n + 1";
+    private static final String FILL = "UPDATE cart SET n = n + 1";
+    private static final String UNDONE = "committed without the work of";
+    private static final Map<String, ConfigurableApplicationContext> SERVICES = new HashMap<>();
+
+    /** The work of the next call. */
+    private static final AtomicReference<Runnable> NEXT = new AtomicReference<>();
+
+    private static Cluster cluster;
+
+    /** All services share one database, and "account" uses JTA. */
+    @BeforeAll
+    static void start() {
+        cluster = new Cluster();
+        List<String> schema = new ArrayList<>();
+        for (String table : List.of("item", "cart", "audited", "parent")) {
+            schema.add("CREATE TABLE %s (id INT PRIMARY KEY, n INT, item INT)".formatted(table));
+            schema.add("INSERT INTO %s VALUES (1, 0, 0)".formatted(table));
+        }
+        schema.add(
+                "CREATE TABLE child (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES parent (id) ON DELETE CASCADE)");
+        schema.add(
+                "CREATE TABLE grandchild (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES child (id) ON DELETE CASCADE)");
+        schema.add("CREATE VIEW levels AS SELECT n FROM item");
+        schema.addAll(
+                DatabaseServer.isPostgres()
+                        ? List.of(
+                                "CREATE FUNCTION total() RETURNS INT LANGUAGE sql AS 'SELECT max(n) FROM item'",
+                                "CREATE PROCEDURE take() LANGUAGE sql AS '" + TAKE + "'",
+                                "CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN " + TAKE
+                                        + "; RETURN NEW; END'",
+                                "CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW EXECUTE FUNCTION audit()")
+                        : List.of(
+                                "CREATE FUNCTION total() RETURNS INT READS SQL DATA RETURN (SELECT max(n) FROM item)",
+                                "CREATE PROCEDURE take() " + TAKE,
+                                "CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW " + TAKE));
+        schema.forEach(sql -> cluster.jdbc("shop").sql(sql).update());
+        for (String name : List.of("stock", "account", "order")) {
+            SERVICES.put(
+                    name,
+                    cluster.start(
+                            name,
+                            Service.class,
+                            ServiceMode.JOINED.configuration(),
+                            "spring.datasource.url=" + cluster.url("shop"),
+                            "distlock.txn.log.scope=shared",
+                            "distlock.txn.lock-wait=40s",
+                            "distlock.txn.xa.enabled=" + name.equals("account")));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        SERVICES.clear();
+    }
+
+    @AfterEach
+    void reset() {
+        cluster.awaitNothingPrepared();
+        Stream.of("item", "cart").forEach(table -> cluster.jdbc("shop")
+                .sql("UPDATE %s SET n = 0".formatted(table))
+                .update());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stock, stock", "account, account", "stock, account", "order, stock", "account, order"})
+    void workOnDifferentTablesCommits(String first, String second) throws Exception {
+        inTransaction(() -> {
+            run(first, "a", TAKE, "DELETE FROM parent WHERE id = 2");
+            run(second, "b", "SELECT item, reverse('a') FROM audited", FILL);
+        });
+
+        assertThat(List.of(valueOf("item"), valueOf("cart"))).containsOnly(1);
+    }
+
+    @Test
+    void callbackToAnotherTableCommits() throws Exception {
+        inTransaction(() -> {
+            jdbc("order").execute(TAKE);
+            call(
+                    "order",
+                    "stock",
+                    "a",
+                    () -> call("stock", "order", "b", () -> jdbc("order").execute(FILL)));
+            jdbc("order").execute(TAKE);
+        });
+
+        assertThat(List.of(valueOf("item"), valueOf("cart"))).containsExactly(2, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    UPDATE item SET n = 1    | SELECT 1 FROM cart, item | Both use table 'item'
+    UPDATE item SET n = 1    | SELECT n FROM levels     | because 'levels' is a view
+    UPDATE levels SET n = 1  | SELECT n FROM item       | because 'levels' is a view
+    UPDATE item SET n = 1    | SELECT total()           | routine 'total()'
+    UPDATE item SET n = 1    | CALL take()              | this statement is a procedure call
+    CALL take()              | SELECT n FROM item       | the earlier work ran a procedure
+    UPDATE audited SET n = 1 | SELECT n FROM item       | table 'audited' has a trigger
+    UPDATE item SET n = 1    | UPDATE audited SET n = 1 | table 'audited' has a trigger
+    DELETE FROM parent       | SELECT 1 FROM grandchild | Both use table 'grandchild'
+    INSERT INTO child VALUES (1) | DELETE FROM parent   | Both use table 'child'
+    """)
+    void possibleDependencyIsRejectedWithItsReasonAtTheInitiator(
+            String first, String second, String reason, CapturedOutput output) {
+        for (String service : List.of("stock", "account")) {
+            assertThatThrownBy(() -> inTransaction(() -> {
+                        run(service, "a", first);
+                        run(service, "b", second);
+                    }))
+                    .isInstanceOf(HttpServerErrorException.class)
+                    .hasMessageNotContaining(reason)
+                    .hasStackTraceContaining(reason);
+
+            assertThat(output).containsPattern("WARN.*Service '" + service + "' reports.*" + Pattern.quote(reason));
+            assertThat(valueOf("item")).isZero();
+        }
+    }
+
+    @Test
+    void anyRejectionReachesTheInitiatorThroughAChain() {
+        TransactionTemplate serializable = transactions();
+        serializable.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+
+        assertThatThrownBy(() -> inTransaction(() -> call(
+                        "order",
+                        "account",
+                        "a",
+                        () -> call("account", "stock", "a", () -> {
+                            jdbc("stock").execute(TAKE);
+                            serializable.executeWithoutResult(
+                                    status -> jdbc("stock").execute(FILL));
+                        }))))
+                .hasStackTraceContaining("Service 'account' reports: Service 'stock' reports")
+                .hasStackTraceContaining("isolation");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void businessRefusalInASecondCallIsNoWarning(String service, CapturedOutput output) {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run(service, "a", TAKE);
+                    call("order", service, "a", () -> new TransactionTemplate(
+                                    SERVICES.get(service).getBean(PlatformTransactionManager.class))
+                            .executeWithoutResult(status -> {
+                                jdbc(service).execute(FILL);
+                                throw new ResponseStatusException(HttpStatus.CONFLICT, "sold out");
+                            }));
+                }))
+                .isInstanceOf(HttpClientErrorException.Conflict.class)
+                .hasNoSuppressedExceptions();
+
+        assertThat(output).doesNotContain("row lock", "reports for branch");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void secondCallWaitsAsLongAsConfigured(String service) throws Exception {
+        String query = DatabaseServer.isPostgres()
+                ? "SELECT CAST(setting AS INT) / 1000 FROM pg_settings WHERE name = 'lock_timeout'"
+                : "SELECT @@innodb_lock_wait_timeout";
+        AtomicReference<Integer> seconds = new AtomicReference<>();
+
+        inTransaction(() -> {
+            run(service, "a", TAKE);
+            call("order", service, "a", () -> {
+                jdbc(service).execute(FILL);
+                seconds.set(jdbc(service).queryForObject(query, Integer.class));
+            });
+        });
+
+        assertThat(seconds.get()).isBetween(20, 40);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exception", "marked", "unflushed", "savepoint", "statement"})
+    void commitWithoutTheWorkOfACallWarnsOnce(String handler, CapturedOutput output) throws Exception {
+        Runnable swallowing = () -> call(
+                "order",
+                "account",
+                "a",
+                () -> call("account", "stock", handler, () -> {
+                    var unused = catchThrowable(() -> fail(handler));
+                }));
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    swallowing.run();
+                    throw new IllegalStateException("the caller checks the result");
+                }))
+                .isInstanceOf(IllegalStateException.class);
+        assertThat(output).doesNotContain(UNDONE);
+
+        inTransaction(swallowing);
+        inTransaction(swallowing);
+
+        assertThat(output).containsOnlyOnce(UNDONE).contains(UNDONE + " POST /" + handler + " in service 'stock'");
+        assertThat(valueOf("item")).isZero();
+    }
+
+    @Test
+    void lookupAndSuccessfulRetryDoNotWarn(CapturedOutput output) throws Exception {
+        inTransaction(() -> {
+            run("stock", "b", "SELECT n FROM item");
+            call("order", "stock", "a", () -> {
+                fail("marked");
+                jdbc("stock").execute(TAKE);
+                fail("marked");
+            });
+        });
+
+        assertThat(valueOf("item")).isOne();
+        assertThat(output).doesNotContain(UNDONE);
+    }
+
+    private static void fail(String how) {
+        if (how.equals("statement")) {
+            jdbc("stock").execute("INSERT INTO item VALUES (1, 1, 1)");
+        }
+        transactions().executeWithoutResult(status -> {
+            Object savepoint = status.createSavepoint();
+            if (!how.equals("unflushed")) {
+                jdbc("stock").execute(TAKE);
+            }
+            switch (how) {
+                case "marked" -> status.setRollbackOnly();
+                case "savepoint" -> status.rollbackToSavepoint(savepoint);
+                default -> throw new IllegalStateException("sold out");
+            }
+        });
+    }
+
+    private static void inTransaction(Runnable work) throws Exception {
+        Cluster.inTransaction(SERVICES.get("order"), work);
+    }
+
+    /** The initiator runs its statements without a call. */
+    private static void run(String service, String handler, String... statements) {
+        Runnable work = () -> Stream.of(statements).forEach(jdbc(service)::execute);
+        if (service.equals("order")) {
+            work.run();
+        } else {
+            call("order", service, handler, work);
+        }
+    }
+
+    private static void call(String from, String to, String handler, Runnable work) {
+        NEXT.set(work);
+        SERVICES.get(from)
+                .getBean(RestClient.Builder.class)
+                .build()
+                .post()
+                .uri(Cluster.address(SERVICES.get(to)) + "/" + handler)
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    private static TransactionTemplate transactions() {
+        return new TransactionTemplate(SERVICES.get("stock").getBean(PlatformTransactionManager.class));
+    }
+
+    private static JdbcTemplate jdbc(String service) {
+        return SERVICES.get(service).getBean(JdbcTemplate.class);
+    }
+
+    private static int valueOf(String table) {
+        cluster.awaitNothingPrepared();
+        return cluster.jdbc("shop")
+                .sql("SELECT n FROM " + table)
+                .query(Integer.class)
+                .single();
+    }
+
+    @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
+    @RestController
+    static class Service {
+
+        @PostMapping({"/a", "/b", "/exception", "/marked", "/unflushed", "/savepoint", "/statement"})
+        void work() {
+            NEXT.get().run();
+        }
+    }
+}

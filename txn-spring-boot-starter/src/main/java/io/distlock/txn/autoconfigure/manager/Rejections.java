@@ -1,0 +1,56 @@
+package io.distlock.txn.autoconfigure.manager;
+
+import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.remote.RemoteCallException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Carries the reason for which distlock has rejected work from a called service to the initiator's exception. The messages of the
+ * application's own exceptions stay in their service, because they can contain its data. Stateless.
+ */
+public final class Rejections {
+
+    private static final int CAUSES_MAX = 20;
+    private static final List<String> OWN_CODE = List.of("io.distlock.txn.", "io.distlock.spring.");
+
+    /** These only record that the application has failed. */
+    private static final List<String> BOOKKEEPING = List.of(
+            ".IncomingTransaction",
+            ".DistributedTransactionManager",
+            ".OutgoingCall",
+            ".BranchCall",
+            ".JoinedScope",
+            ".XaTransaction");
+
+    private Rejections() {}
+
+    /** Keeps the reason for the vote, if distlock raised the root cause of the failure and no reason is known yet. */
+    public static void record(AdoptingTransaction call, Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; depth < CAUSES_MAX && root.getCause() != null; depth++) {
+            root = root.getCause();
+        }
+        StackTraceElement[] stack = root.getStackTrace();
+        String origin = stack.length == 0 ? "" : stack[0].getClassName();
+        if (OWN_CODE.stream().anyMatch(origin::startsWith)
+                && BOOKKEEPING.stream().noneMatch(origin::endsWith)
+                && call.writes().rejection().isEmpty()) {
+            call.writes().rejected(Objects.requireNonNullElse(root.getMessage(), root.toString()));
+        }
+    }
+
+    /** Adds the reason as a suppressed exception, because callers rely on the type that their HTTP client throws. */
+    static void attach(Transaction transaction, Throwable failure) {
+        // An exception that is a constant must not grow.
+        if (transaction instanceof AdoptingTransaction adopting
+                && Stream.of(failure.getSuppressed()).noneMatch(RemoteCallException.class::isInstance)) {
+            adopting.writes()
+                    .rejection()
+                    .filter(reason -> !reason.equals(failure.getMessage()))
+                    .ifPresent(reason -> failure.addSuppressed(new RemoteCallException(reason)));
+        }
+    }
+}
