@@ -33,7 +33,7 @@ public final class OptimisticTransactionListener implements TransactionExecution
      */
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        if (!DeferredCommit.isDeferred(transaction) && !transaction.isRollbackOnly() && attempts.areUnderWay()) {
+        if (attempts.areUnderWay() && !DeferredCommit.isDeferred(transaction) && !transaction.isRollbackOnly()) {
             LateWrites.flush(transaction);
             attempts.forEach(attempt -> attempt.beforeCommit(transaction.isReadOnly()));
             attempts.forEach(OptimisticAttempt::requireMarkValid); // another one may have taken long
@@ -43,7 +43,7 @@ public final class OptimisticTransactionListener implements TransactionExecution
     /** A commit that failed here may still take effect: its resources stay marked until the lease is over. */
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
-        if (!DeferredCommit.isDeferred(transaction)) {
+        if (attempts.areUnderWay() && !DeferredCommit.isDeferred(transaction)) {
             attempts.forEach(
                     commitFailure == null ? OptimisticAttempt::afterCommit : OptimisticAttempt::outcomeUnknown);
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.RawTargetAccess;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.cglib.proxy.Factory;
 import org.springframework.core.InfrastructureProxy;
 import org.springframework.util.ClassUtils;
 
@@ -48,12 +49,26 @@ final class DataSourceProxies {
                 (MethodInterceptor) invocation -> invoke(invocation, database, warnings, connections));
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
+        ResourceKeyLookup lookup = new ResourceKeyLookup(target, warnings);
         NameMatchMethodPointcutAdvisor identity =
-                new NameMatchMethodPointcutAdvisor(new ResourceKeyLookup(target, warnings));
+                new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> lookup.key());
         identity.setMappedName("getWrappedObject");
         factory.addAdvisor(identity);
         factory.setFrozen(true); // other methods then call the target directly
-        return (DataSource) factory.getProxy(ClassUtils.getDefaultClassLoader());
+        Object proxy = factory.getProxy(ClassUtils.getDefaultClassLoader());
+        bypassAdviceChain(proxy, lookup);
+        return (DataSource) proxy;
+    }
+
+    /** Spring asks for the key several times per statement. If its callbacks are arranged differently, the advice gives the same result. */
+    private static void bypassAdviceChain(Object proxy, ResourceKeyLookup lookup) {
+        if (proxy instanceof Factory generated
+                && generated.getCallback(0) instanceof org.springframework.cglib.proxy.MethodInterceptor chain) {
+            generated.setCallback(0, (org.springframework.cglib.proxy.MethodInterceptor)
+                    (self, method, arguments, superMethod) -> method.getName().equals("getWrappedObject")
+                            ? lookup.key()
+                            : chain.intercept(self, method, arguments, superMethod));
+        }
     }
 
     /**

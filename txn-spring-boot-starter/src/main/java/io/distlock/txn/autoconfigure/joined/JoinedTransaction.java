@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -43,6 +44,9 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
             JoinedWarnings warnings) {}
 
     private static final Scope NOTHING = () -> {};
+
+    /** Unannotated transactions read it a dozen times, and a lookup of Spring's resource is slower. */
+    private static final ThreadLocal<@Nullable JoinedTransaction> CURRENT = new ThreadLocal<>();
 
     private final ThreadTransaction thread;
     private final Transaction transaction;
@@ -71,8 +75,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
 
     /** Costs one thread-local read if there is none. */
     static Optional<JoinedTransaction> current() {
-        return Optional.ofNullable(
-                (JoinedTransaction) TransactionSynchronizationManager.getResource(DeferredCommit.class));
+        return Optional.ofNullable(CURRENT.get());
     }
 
     JoinedWork work() {
@@ -344,11 +347,13 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     private void bind() {
         HibernateSessions.disconnectIdle();
         TransactionSynchronizationManager.bindResource(DeferredCommit.class, this);
+        CURRENT.set(this);
         isBound = true;
     }
 
     private void unbind() {
         isBound = false;
+        CURRENT.remove();
         TransactionSynchronizationManager.unbindResourceIfPossible(DeferredCommit.class);
         HibernateSessions.disconnectIdle();
     }

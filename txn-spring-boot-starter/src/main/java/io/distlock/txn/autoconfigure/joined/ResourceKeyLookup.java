@@ -3,8 +3,6 @@ package io.distlock.txn.autoconfigure.joined;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.core.InfrastructureProxy;
 
 /**
@@ -12,9 +10,10 @@ import org.springframework.core.InfrastructureProxy;
  * matters if the application uses both. Only the call stack reveals this, so the first lookups and a sample of the later ones inspect it.
  * Thread-safe.
  */
-final class ResourceKeyLookup implements MethodInterceptor {
+final class ResourceKeyLookup {
 
-    private static final int SAMPLE_INTERVAL = 1024;
+    private static final int FIRST_LOOKUPS = 1024;
+    private static final int SAMPLE_INTERVAL = 16_384;
 
     private final DataSource target;
     private final JoinedWarnings warnings;
@@ -28,9 +27,8 @@ final class ResourceKeyLookup implements MethodInterceptor {
         this.warnings = warnings;
     }
 
-    @Override
-    public Object invoke(MethodInvocation invocation) {
-        if (inspections.get() < SAMPLE_INTERVAL || ThreadLocalRandom.current().nextInt(SAMPLE_INTERVAL) == 0) {
+    Object key() {
+        if (inspections.get() < FIRST_LOOKUPS || ThreadLocalRandom.current().nextInt(SAMPLE_INTERVAL) == 0) {
             inspectCaller();
         }
         Object key = target instanceof InfrastructureProxy proxy ? proxy.getWrappedObject() : target;
@@ -40,7 +38,7 @@ final class ResourceKeyLookup implements MethodInterceptor {
     }
 
     private void inspectCaller() {
-        inspections.updateAndGet(count -> Math.min(count + 1, SAMPLE_INTERVAL));
+        inspections.updateAndGet(count -> Math.min(count + 1, FIRST_LOOKUPS));
         if (CallStack.includesOuterProxy()) {
             isUsedThroughProxy = true;
         } else {
