@@ -39,6 +39,8 @@ public @interface DistributedLock {
      * number, boolean, character, enum, UUID, {@code java.time} value, URI, path or currency; an {@code Optional} or a single-component
      * record of one of these; or a list, array or Kotlin data class of them. A null or empty key throws {@link InvalidLockKeyException}.
      * Without a key the family has one lock.
+     *
+     * <p>A list such as <code>{#tenant, #sku}</code> is one composite key. To lock each element of a collection, use {@link #keys()}.
      */
     String key() default "";
 
@@ -46,6 +48,9 @@ public @interface DistributedLock {
      * Expressions, instead of {@link #key()}, of several locks that are taken together: each gives one key, or a list, set or array of
      * keys, up to {@link LockRequest#KEYS_MAX} in all. They are always taken in the same order, so that calls that name them in
      * different orders do not wait for each other in a circle. Each lock has its token, see {@link LockHandle#fencingToken(LockKey)}.
+     *
+     * <p>Unlike in Lock4j, the expressions are not joined into one key. If all of them give empty collections, the call throws {@link
+     * InvalidLockKeyException}; use {@link #condition()} to run it without a lock.
      *
      * <p>A call within another one that holds some of the locks enters these again and waits for the others, up to its wait time; if
      * calls within calls ask in opposite orders, only that time ends the wait, so the outermost call should name all.
@@ -64,7 +69,11 @@ public @interface DistributedLock {
     /** The lock stays taken at least so long, for quick jobs on processes with skewed clocks. */
     String minHoldTime() default "";
 
-    /** Renewal stops after it. */
+    /**
+     * Time after which the lock is released even if the method or its transaction is still running; {@link #onLost()} then applies. It
+     * starts when the call has all its locks, and a reentrant call does not change it. A process that has crashed, is paused or cannot reach
+     * the store releases nothing, so its lock expires with the {@linkplain #leaseTime() lease}. Ignored with {@link LockMode#OPTIMISTIC}.
+     */
     String maxHoldTime() default "";
 
     /** What happens to a call that does not get the lock. */

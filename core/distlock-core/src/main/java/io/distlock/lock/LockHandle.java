@@ -68,7 +68,7 @@ public interface LockHandle extends AutoCloseable {
         return of(key).fencingToken();
     }
 
-    /** What is left until this holder must stop if no renewal comes through; zero when lost or released. */
+    /** What is left until this holder must stop if no renewal comes through, within its maximum hold time; zero when lost or released. */
     Duration remainingLease();
 
     /** Whether the lock is still held; of several, all of them. No I/O. */

@@ -145,7 +145,7 @@ public record LockKey(String name, String encodedKey) {
         String text = part == null ? "" : String.valueOf(part);
         if (text.isEmpty()) {
             throw new InvalidLockKeyException(
-                    "Key of lock '%s' has a part that is %s; without a key all calls would share one lock"
+                    "Key of lock '%s' has a part that is %s; every part of a key needs a value"
                             .formatted(Printable.of(name), part == null ? "null" : "empty"));
         }
         return text;

@@ -14,7 +14,7 @@ public enum LockLostReason {
     /** The process did not run for longer than the lease allows: it was suspended, or starved. */
     PROCESS_STALLED("this process was paused for too long to renew it"),
 
-    /** Its maximum hold time was over, after which it is not renewed. */
+    /** Its maximum hold time expired, so it was released. */
     MAX_HOLD_TIME("its maximum hold time expired"),
 
     /** An operator released it by force. */

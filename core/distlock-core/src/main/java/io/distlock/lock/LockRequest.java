@@ -27,7 +27,8 @@ import java.util.Optional;
  *     lock that is handed over inside the process keeps the lease it was granted with, which may be longer; where leases
  *     are sessions, as in ZooKeeper, the time-out of the session counts instead
  * @param minHoldTime the lock stays taken at least so long, also when released earlier; up to 24 hours
- * @param maxHoldTime renewal stops after it, and the lock is lost when its lease runs out; up to 30 days
+ * @param maxHoldTime time after which the holder loses the lock and its process releases it, see {@link DistributedLock#maxHoldTime()};
+ *     100 ms to 30 days
  * @param keepIdle so long after its release the process keeps the lock for its next call, which takes it without the store, unless another
  *     process wants it; up to 24 hours, zero is the same as empty; not together with {@code minHoldTime}. A call that tries once, with a wait
  *     time of zero, then waits up to 100 ms for a process that keeps the lock to give it up. Without effect on stores that lack {@link

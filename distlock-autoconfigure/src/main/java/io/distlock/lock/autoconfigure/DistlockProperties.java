@@ -112,7 +112,7 @@ public record DistlockProperties(
      * @param waitTime Budget of a call for the whole wait; 0s tries once.
      * @param leaseTime Time after which the lock of a dead holder is free.
      * @param minHoldTime Time that the lock stays taken at least, also when released earlier.
-     * @param maxHoldTime Time after which the lock is not renewed any more.
+     * @param maxHoldTime Time after which the holder loses the lock and its process releases it.
      * @param keepIdle Time that a process keeps the lock for its next call, unless another process wants it.
      * @param onBusy What happens to a call that does not get the lock.
      * @param fallbackMethod Method that is called instead when the lock is busy.

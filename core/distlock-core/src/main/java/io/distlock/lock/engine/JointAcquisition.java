@@ -215,7 +215,24 @@ final class JointAcquisition implements Waiter.Place {
             return;
         }
         call.settle();
-        monitor.afterwards(() -> call.succeed(joint));
+        monitor.afterwards(() -> {
+            startMaxHoldTime(parts);
+            call.succeed(joint);
+        });
+    }
+
+    /** The time starts only now, so that the wait for a later lock does not use it up. Reentered locks keep the outer call's limit. */
+    private void startMaxHoldTime(List<LockHandle> parts) {
+        if (call.request().maxHoldTime().isEmpty()) {
+            return;
+        }
+        long untilNanos = call.holdEndNanos(services.now());
+        for (LockHandle part : parts) {
+            LockHandle holder = part instanceof SharedLock reader ? reader.grant() : part;
+            if (holder instanceof HeldLock own) {
+                own.grant().queue().holdUntil(own, untilNanos);
+            }
+        }
     }
 
     private void fail(DistributedLockException failure) {

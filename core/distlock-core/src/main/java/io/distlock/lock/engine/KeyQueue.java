@@ -137,6 +137,16 @@ final class KeyQueue implements Waiter.Place {
         return monitor.run(() -> acquirer.onFirstAnswer(action));
     }
 
+    /** Sets the end of the maximum hold time for one of the several locks of a call. */
+    void holdUntil(HeldLock handle, long untilNanos) {
+        monitor.run(() -> {
+            if (holder == handle) {
+                handle.grant().holdUntil(untilNanos);
+                monitor.afterwards(() -> services.renewer().attend(handle.grant()));
+            }
+        });
+    }
+
     /**
      * Ends a handle.
      *
@@ -151,11 +161,12 @@ final class KeyQueue implements Waiter.Place {
             }
             long now = services.now();
             if (current.expired(now)) {
-                lose(current, lossByTime(current, now));
+                lose(current, lossByTime(current));
                 return CompletableFuture.completedFuture(ReleaseOutcome.NOT_HELD);
             }
             handle.released();
             holder = null;
+            current.holdUntil(LeaseRules.NEVER);
             Duration held = handle.heldFor();
             monitor.afterwards(() -> listener.onReleased(handle, held));
             Duration keepFor = keeps ? minHoldLeft(handle, held) : Duration.ZERO;
@@ -271,7 +282,7 @@ final class KeyQueue implements Waiter.Place {
             long now = services.now();
             if (result.isLost() || renewed.expired(now)) {
                 // an answer after the deadline comes too late: the handle may have said already that it is lost
-                lose(renewed, result.isLost() ? Loss.after(result) : lossByTime(renewed, now));
+                lose(renewed, result.isLost() ? Loss.after(result) : lossByTime(renewed));
                 return;
             }
             renewed.renewalAnswered();
@@ -293,7 +304,7 @@ final class KeyQueue implements Waiter.Place {
         monitor.run(() -> {
             long now = services.now();
             if (grant == expired && expired.expired(now)) {
-                lose(expired, lossByTime(expired, now));
+                lose(expired, lossByTime(expired));
             }
         });
     }
@@ -367,10 +378,9 @@ final class KeyQueue implements Waiter.Place {
         endKeeping(current);
         HeldLock handle = new HeldLock(services, current, next, current.takeToken());
         holder = handle;
-        current.renewUntil(next.request()
-                .maxHoldTime()
-                .map(max -> handle.sinceNanos() + max.toNanos())
-                .orElse(LeaseRules.NEVER));
+        if (!next.isOneOfSeveral()) {
+            current.holdUntil(next.holdEndNanos(handle.sinceNanos()));
+        }
         next.settle();
         monitor.afterwards(() -> {
             listener.onAcquired(handle, handOver);
@@ -395,7 +405,7 @@ final class KeyQueue implements Waiter.Place {
                 current.refilled(granted.contended(), now, acquirer.waiting());
                 handToNext(current, true);
             } else {
-                lose(current, lossByTime(current, now)); // nobody holds it
+                lose(current, lossByTime(current)); // nobody holds it
             }
         });
     }
@@ -434,8 +444,8 @@ final class KeyQueue implements Waiter.Place {
     // ---- losing the lock
 
     /** A store that fails once the engine is closed was mostly closed by the application too. */
-    private Loss lossByTime(RemoteGrant expired, long now) {
-        Loss loss = expired.expiry(now);
+    private Loss lossByTime(RemoteGrant expired) {
+        Loss loss = expired.expiry();
         return closed && loss.failure() != null ? new Loss(LockLostReason.APPLICATION, loss.failure()) : loss;
     }
 
@@ -480,9 +490,12 @@ final class KeyQueue implements Waiter.Place {
 
     private String whoHoldsIt(Waiter asking) {
         if (holder == null) {
-            return "another process holds it";
+            return acquirer.foundBusy() ? asking.busyReason() : "this process is still acquiring it";
         }
         String thread = holder.waiter().thread();
+        if (thread.isEmpty()) {
+            return "an unnamed thread of this process holds it"; // virtual threads have no name by default
+        }
         return "thread '%s' of this process holds it".formatted(thread)
                 + (thread.equals(asking.thread())
                         ? ", and is the calling thread: call handle.bind() to make a programmatic lock reentrant, or do not block a thread that coroutines share"

@@ -49,7 +49,7 @@ final class LeaseRenewer {
 
     /** To be called when a grant may need attention earlier than it said before. */
     void attend(RemoteGrant grant) {
-        armFor(grant.wakeNanos(clock.getAsLong()));
+        armFor(grant.wakeNanos());
     }
 
     void untrack(RemoteGrant grant) {
@@ -90,7 +90,7 @@ final class LeaseRenewer {
                         .computeIfAbsent(store.renewalGroup(grant.queue().key()), group -> new ArrayList<>())
                         .add(grant);
             }
-            next = Math.min(next, grant.wakeNanos(now));
+            next = Math.min(next, grant.wakeNanos());
         }
         dueByGroup.values().forEach(this::renewInBatches);
         armFor(next);
@@ -115,11 +115,7 @@ final class LeaseRenewer {
             } else {
                 onAnswered(batch, sentNanos, results);
             }
-            long answeredNanos = clock.getAsLong();
-            batch.stream()
-                    .mapToLong(grant -> grant.wakeNanos(answeredNanos))
-                    .min()
-                    .ifPresent(this::armFor);
+            batch.stream().mapToLong(RemoteGrant::wakeNanos).min().ifPresent(this::armFor);
         });
     }
 

@@ -58,8 +58,8 @@ final class RemoteGrant {
     private volatile long deadlineNanos;
     private volatile long renewAtNanos;
 
-    /** Renewal stops here; set by the holder's maximum hold time. */
-    private volatile long renewUntilNanos = LeaseRules.NEVER;
+    /** When the holder's maximum hold time ends the grant. The engine then releases it, so the store's lease need not be shortened. */
+    private volatile long holdUntilNanos = LeaseRules.NEVER;
 
     /** Until when this process keeps the lock although nobody here holds it; never while somebody does. */
     private volatile long keptUntilNanos = LeaseRules.NEVER;
@@ -179,7 +179,6 @@ final class RemoteGrant {
     /** Nobody here holds the lock, which stays here for the next call. */
     void keepUntil(long untilNanos) {
         keptUntilNanos = untilNanos;
-        renewUntilNanos = LeaseRules.NEVER;
     }
 
     void endKeeping() {
@@ -218,13 +217,17 @@ final class RemoteGrant {
     }
 
     boolean expired(long now) {
-        return rules.isOver(deadlineNanos, now);
+        return rules.isOver(endNanos(), now);
     }
 
-    /** Why the deadline could pass. */
-    Loss expiry(long now) {
+    private long endNanos() {
+        return Math.min(deadlineNanos, holdUntilNanos);
+    }
+
+    /** Why the grant expired. */
+    Loss expiry() {
         LockStoreException failure = renewalFailure;
-        if (now >= renewUntilNanos) {
+        if (holdUntilNanos <= deadlineNanos) {
             return new Loss(LockLostReason.MAX_HOLD_TIME);
         }
         return failure != null || renewalInFlight
@@ -238,7 +241,7 @@ final class RemoteGrant {
     }
 
     long remainingNanos(long now) {
-        return Math.max(0, deadlineNanos - now);
+        return Math.max(0, endNanos() - now);
     }
 
     long storeEndNanos() {
@@ -248,7 +251,7 @@ final class RemoteGrant {
     }
 
     boolean renewalDue(long now) {
-        return renewAtNanos - rules.renewalWindow(lease) <= now && now < renewUntilNanos;
+        return renewAtNanos - rules.renewalWindow(lease) <= now;
     }
 
     /** With how many others it may be renewed in one request, itself included. */
@@ -257,10 +260,8 @@ final class RemoteGrant {
     }
 
     /** When the renewer has to look at this grant again. */
-    long wakeNanos(long now) {
-        boolean willRenew = renewAtNanos < renewUntilNanos && now < renewUntilNanos;
-        long leaseNanos = willRenew ? Math.min(renewAtNanos, deadlineNanos) : deadlineNanos;
-        return Math.min(leaseNanos, keptUntilNanos);
+    long wakeNanos() {
+        return Math.min(Math.min(renewAtNanos, endNanos()), keptUntilNanos);
     }
 
     void renewalSent(long sentNanos) {
@@ -281,8 +282,8 @@ final class RemoteGrant {
         renewAtNanos = now + rules.renewalRetry(lease, deadlineNanos - now);
     }
 
-    void renewUntil(long renewUntilNanos) {
-        this.renewUntilNanos = renewUntilNanos;
+    void holdUntil(long untilNanos) {
+        holdUntilNanos = untilNanos;
     }
 
     Duration asked() {

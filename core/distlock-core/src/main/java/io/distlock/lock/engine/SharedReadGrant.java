@@ -123,8 +123,8 @@ final class SharedReadGrant {
                 silence != null
                         ? silence
                         : new LockNotAcquiredException(
-                                "Lock '%s' was not acquired for reading: %s; another process holds it, or waits to write"
-                                        .formatted(key, why)),
+                                "Lock '%s' was not acquired for reading: %s; %s"
+                                        .formatted(key, why, waiter.busyReason())),
                 monitor);
         if (waiting.isEmpty()) {
             end();

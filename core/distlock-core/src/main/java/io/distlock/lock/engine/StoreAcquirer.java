@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,11 @@ final class StoreAcquirer {
         return current != null;
     }
 
+    /** Whether the store's latest response to the current acquisition was that the lock is busy. */
+    boolean foundBusy() {
+        return current != null && current.foundBusy();
+    }
+
     /** Whether nobody waits, and nothing was sent whose answer still matters. */
     boolean isIdle() {
         return waiting.isEmpty() && current == null && releasesInFlight == 0;
@@ -120,7 +126,7 @@ final class StoreAcquirer {
 
     /** Ends all waits. */
     void refuseAll(DistributedLockException failure) {
-        refuse(waiter -> true, failure);
+        refuse(waiter -> true, waiter -> failure);
         abandonIfNobodyWaits();
     }
 
@@ -230,11 +236,10 @@ final class StoreAcquirer {
 
     private void onBusy(Acquisition asked, AcquireResult.Busy busy) {
         asked.refused();
-        if (isAnyWaiting(Waiter::triesOnce)) { // most wait, and need no exception each time the store was asked
-            refuse(
-                    Waiter::triesOnce,
-                    new LockNotAcquiredException("Lock '%s' is held by another process".formatted(key)));
-        }
+        refuse(
+                Waiter::triesOnce,
+                waiter -> new LockNotAcquiredException(
+                        "Lock '%s' was not acquired: %s".formatted(key, waiter.busyReason())));
         if (waiting.isEmpty()) {
             abandon(asked);
         } else if (asked.hinted || !asked.queued) {
@@ -248,7 +253,7 @@ final class StoreAcquirer {
 
     private void onFailed(Acquisition asked, LockStoreException failure) {
         int failures = asked.failed(failure);
-        refuse(waiter -> waiter.triesOnce() || failure instanceof LoginRejectedException, failure);
+        refuse(waiter -> waiter.triesOnce() || failure instanceof LoginRejectedException, waiter -> failure);
         if (waiting.isEmpty()) {
             abandon(asked);
             return;
@@ -271,12 +276,12 @@ final class StoreAcquirer {
         return isAnyWaiting(Waiter::triesOnce) || !atFirstAnswer.isEmpty();
     }
 
-    private void refuse(Predicate<Waiter> concerned, DistributedLockException failure) {
+    private void refuse(Predicate<Waiter> concerned, Function<Waiter, DistributedLockException> failure) {
         waiting.removeIf(waiter -> {
             if (!concerned.test(waiter)) {
                 return false;
             }
-            waiter.refuse(failure, monitor);
+            waiter.refuse(failure.apply(waiter), monitor);
             return true;
         });
     }

@@ -45,6 +45,7 @@ final class Waiter {
     private final Duration waitTime;
     private final Duration leaseTime;
     private final String thread;
+    private final boolean oneOfSeveral;
     private final CompletableFuture<LockHandle> result = new CompletableFuture<>();
 
     /** Runs what depends on an asynchronous result; null for a thread that is parked on it. */
@@ -61,6 +62,7 @@ final class Waiter {
         this.waitTime = asked.isZero() && request.keepIdle().isPresent() ? RECALL_TIME : asked;
         this.leaseTime = request.leaseTime().orElse(LockRequest.DEFAULT_LEASE_TIME);
         this.thread = Thread.currentThread().getName();
+        this.oneOfSeveral = request.asksForSeveral();
         this.continuations = continuations;
         this.batch = null;
     }
@@ -75,6 +77,7 @@ final class Waiter {
         this.waitTime = waitTime;
         this.leaseTime = call.leaseTime;
         this.thread = call.thread;
+        this.oneOfSeveral = call.oneOfSeveral;
         this.continuations = null;
         this.batch = batch;
     }
@@ -138,6 +141,29 @@ final class Waiter {
         return request.mode() == LockMode.READ
                 ? Duration.ZERO
                 : request.keepIdle().orElse(Duration.ZERO);
+    }
+
+    /** Whether the call asks for several locks. */
+    boolean isOneOfSeveral() {
+        return oneOfSeveral;
+    }
+
+    /** When the maximum hold time ends if the call starts to work at the given time. */
+    long holdEndNanos(long sinceNanos) {
+        return request.maxHoldTime().map(max -> sinceNanos + max.toNanos()).orElse(LeaseRules.NEVER);
+    }
+
+    /** Explains a busy response, which does not name the holder. Readers and minimum hold times of this process cause one too. */
+    String busyReason() {
+        String holder =
+                switch (request.mode()) {
+                    case READ -> "a writer holds it or waits for it";
+                    case WRITE -> "a reader or another process holds it";
+                    case EXCLUSIVE, OPTIMISTIC -> "another process holds it";
+                };
+        return request.minHoldTime().orElse(Duration.ZERO).isZero()
+                ? holder
+                : holder + ", or the minHoldTime of an earlier call has not expired";
     }
 
     LockRequest request() {

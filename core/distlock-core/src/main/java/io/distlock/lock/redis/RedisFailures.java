@@ -34,8 +34,8 @@ final class RedisFailures {
 
     private static final Pattern NO_PERMISSION = code("NOPERM");
 
-    private static final String ACL_RULES =
-            ACL_COMMANDS + " ~<prefix>:* &<prefix>:hints:* (in a cluster also +cluster)";
+    private static final String ACL_RULES = ACL_COMMANDS
+            + " ~distlock:* &distlock:hints:* (in a cluster also +cluster); if distlock.key-prefix is set, use its value in both patterns";
 
     /** The names are those of Spring Boot; who makes the client by hand knows what they stand for. */
     private static final String LOGIN =
@@ -47,7 +47,7 @@ final class RedisFailures {
     private static final List<Advice> ADVICE = List.of(
             new Advice(
                     "DISTLOCK|WRONGTYPE",
-                    "another program writes under the key prefix of the locks: use a dedicated prefix and delete the key"),
+                    "another program writes under the key prefix of the locks: use a dedicated distlock.key-prefix and delete the key"),
             new Advice("NOPERM|user executing the script", "the user needs these ACL rules: " + ACL_RULES),
             new Advice("NOAUTH", LOGIN),
             new Advice("WRONGPASS|invalid password", LOGIN),

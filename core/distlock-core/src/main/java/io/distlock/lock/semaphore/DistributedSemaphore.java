@@ -127,7 +127,9 @@ public final class DistributedSemaphore {
             throw forCaller(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return endedEarly(search).orElseThrow(this::notAcquired);
+            return endedEarly(search)
+                    .orElseThrow(() -> new LockNotAcquiredException(
+                            "No permit of semaphore '%s' was acquired: interrupted".formatted(request.key())));
         } catch (TimeoutException e) {
             return endedEarly(search).orElseThrow(this::notAcquired);
         } catch (RuntimeException | Error e) {

@@ -58,6 +58,19 @@ public abstract class ThreadLockContract {
     }
 
     @Test
+    void maximumHoldTimeFreesTheLockBeforeItsLeaseExpires() {
+        ThreadLock hanging = ThreadLocks.of(engine)
+                .get(request.withLeaseTime(TestTimeout.NEVER).withMaxHoldTime(Duration.ofMillis(200)));
+        hanging.lock();
+
+        otherProcess.acquire(request.withWaitTime(LIMIT)).close();
+
+        assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(hanging::unlock)
+                .withMessageContaining("maximum hold time");
+    }
+
+    @Test
     void threadEntersAgainAndLeavesAsOften() throws Exception {
         lock.lock();
         assertThat(lock.tryLock()).isTrue();

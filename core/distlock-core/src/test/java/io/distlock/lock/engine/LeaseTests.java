@@ -143,45 +143,6 @@ class LeaseTests {
     }
 
     @Test
-    void renewalEndsAtMaximumHoldTime() {
-        LockHandle held = fixture.acquire(REQUEST.withMaxHoldTime(Duration.ofSeconds(35)));
-
-        fixture.pass(Duration.ofSeconds(35));
-        assertThat(held.isValid()).isTrue();
-        fixture.pass(Duration.ofSeconds(27));
-
-        assertThat(held.isValid()).isFalse();
-        fixture.requireNothingLeft();
-    }
-
-    @Test
-    void timerThatIsLateForLastRenewalDoesNotSpin() {
-        LockHandle held = fixture.acquire(REQUEST.withMaxHoldTime(Duration.ofMillis(10_500)));
-        fixture.pass(Duration.ofSeconds(9));
-        fixture.process.pauseFor(Duration.ofSeconds(2));
-        fixture.simulation.time().limitEvents(1000);
-
-        fixture.pass(Duration.ofSeconds(17));
-
-        assertThat(held.isValid()).isTrue();
-        fixture.pass(Duration.ofSeconds(1));
-        assertThat(held.isValid()).isFalse();
-    }
-
-    @Test
-    void maximumHoldTimeOfOneHolderDoesNotBindNext() {
-        LockHandle first = fixture.acquire(REQUEST.withMaxHoldTime(Duration.ofSeconds(1)));
-        CompletableFuture<LockHandle> second = fixture.ask(REQUEST);
-        fixture.pass(Duration.ofSeconds(12));
-
-        first.release();
-        LockHandle held = fixture.got(second);
-        fixture.pass(Duration.ofMinutes(5));
-
-        assertThat(held.isValid()).isTrue();
-    }
-
-    @Test
     void minimumHoldTimeKeepsLockAfterRelease() {
         LockHandle held = fixture.acquire(REQUEST.withMinHoldTime(Duration.ofSeconds(60)));
         CompletableFuture<LockHandle> other = fixture.ask(fixture.otherEngine(), REQUEST);

@@ -57,6 +57,7 @@ final class LockEngineScenario {
         "write refused",
         "renewals failed",
         "evicted",
+        "worked beyond its maximum hold time",
         "stopped while it held locks",
         "cancelled"
     };
@@ -460,10 +461,21 @@ final class LockEngineScenario {
             later(time, () -> {
                 long lateNanos = simulation.time().nanoTime() - sinceNanos - time.toNanos();
                 boolean wasPaused = lateNanos > time.toNanos() / 10 + 1_000_000;
+                requireWithinMaxHoldTime(holder, request);
                 witness.worksAndReleases(holder, wasPaused, () -> releaseAsync(holder.handle()));
                 working.remove(holder);
                 next();
             });
+        }
+
+        private void requireWithinMaxHoldTime(Holder holder, LockRequest request) {
+            Duration held = holder.handle().heldFor();
+            if (request.maxHoldTime().filter(max -> held.compareTo(max) >= 0).isPresent()) {
+                simulation.sometimes("worked beyond its maximum hold time");
+                if (holder.believes()) {
+                    simulation.fail(new AssertionError(holder.id() + " is valid after its maximum hold time"));
+                }
+            }
         }
 
         private CompletableFuture<ReleaseOutcome> releaseAsync(HeldLock handle) {
@@ -487,11 +499,16 @@ final class LockEngineScenario {
             if (handOver) {
                 simulation.sometimes(asking ? "kept" : "hand-over");
             }
-            Duration wanted = ((HeldLock) handle).waiter().leaseTime();
-            if (!handOver && handle.remainingLease().compareTo(wanted.dividedBy(2)) < 0) {
+            Waiter waiter = ((HeldLock) handle).waiter();
+            Duration halfLease = waiter.leaseTime().dividedBy(2);
+            Duration wanted = waiter.request()
+                    .maxHoldTime()
+                    .filter(max -> max.compareTo(halfLease) < 0)
+                    .orElse(halfLease);
+            if (!handOver && handle.remainingLease().compareTo(wanted) < 0) {
                 simulation.sometimes("began by a hint");
             }
-            if ((releasing || asking) && handle.remainingLease().compareTo(wanted.dividedBy(2)) < 0) {
+            if ((releasing || asking) && handle.remainingLease().compareTo(wanted) < 0) {
                 simulation.fail(new AssertionError("Handed over with only " + handle.remainingLease() + " left"));
             }
         }

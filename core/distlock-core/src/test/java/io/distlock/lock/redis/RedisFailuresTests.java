@@ -25,6 +25,8 @@ class RedisFailuresTests {
                 "LOADING Redis is loading the dataset in memory; soon",
                 "OOM command not allowed when used memory > 'maxmemory'.; maxmemory",
                 "MISCONF Redis is configured to save RDB snapshots; log",
+                "NOPERM No permissions to access a key; ~distlock:* &distlock:hints:*",
+                "NOPERM No permissions to access a channel; distlock.key-prefix",
                 "NOAUTH Authentication required.; password",
                 "CLUSTERDOWN Hash slot not served; CLUSTER INFO",
                 "ERR Error running script (call to f_1): @user_script:3: WRONGTYPE Operation against a key; another program",

@@ -99,6 +99,22 @@ class DistributedSemaphoreTests extends SemaphoreContract {
     }
 
     @Test
+    void interruptedWaitIsNotReportedAsATimeout() {
+        DistributedSemaphore calls =
+                DistributedSemaphore.create(process(), LockRequest.of("calls").withWaitTime(Duration.ofMinutes(1)), 1);
+        calls.acquire();
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatExceptionOfType(LockNotAcquiredException.class)
+                    .isThrownBy(calls::acquire)
+                    .withMessageContaining("interrupted");
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    @Test
     void storeThatDoesNotAnswerIsNoBusySemaphore() {
         LockEngine engine = LockEngine.start(new ForwardingLockStore(store) {
             @Override
