@@ -78,6 +78,7 @@ final class LockAnnotation implements ProxiedAnnotation {
             composed.checkAttributes(operation.method());
             Stream.concat(operation.key().stream(), operation.keys().stream())
                     .forEach(key -> key.identities().checkDeclaredTypes(findings));
+            operation.key().ifPresent(key -> key.collections().checkDeclaredTypes(findings));
         }
         composed.checkConstructors(beanType);
         checkClass(beanType, !all.isEmpty(), findings);

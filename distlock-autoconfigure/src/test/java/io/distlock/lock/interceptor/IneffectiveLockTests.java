@@ -111,6 +111,8 @@ class IneffectiveLockTests {
                 arguments(WithoutAlias.class, "ignores key of @UnaliasedLock"),
                 arguments(IdentityKey.class, "key = \"'order:' + #order\" uses the identity of"),
                 arguments(NestedIdentityKey.class, "uses the identity of"),
+                arguments(ListKey.class, "key = \"#phones\" is one lock for a whole collection"),
+                arguments(ConcatenatedArrayKey.class, "put the collection in keys"),
                 arguments(OtherLock.class, "called from other()"),
                 arguments(WeakerMode.class, "called from read()"),
                 arguments(Optimistic.class, "called from edit()"),
@@ -169,6 +171,22 @@ class IneffectiveLockTests {
         }
 
         assertThat(warnings()).singleElement().asString().contains("uses the identity of");
+    }
+
+    @Test
+    void computedCollectionInKeyWarnsAtFirstCall() {
+        try (Application application = strict(ComputedKeys.class)) {
+            ComputedKeys bean = application.bean(ComputedKeys.class);
+            bean.composite("north", "sku-1");
+            bean.hash(new byte[] {1, 2});
+            bean.each(List.of("a", "b"));
+            assertThat(warnings()).isEmpty();
+
+            bean.projection(List.of("a", "b"));
+            bean.projection(List.of("b", "c"));
+        }
+
+        assertThat(warnings()).singleElement().asString().contains("one lock for a whole collection");
     }
 
     @Test
@@ -743,11 +761,35 @@ class IneffectiveLockTests {
     }
 
     static class StableKeys {
-        @DistributedLock(name = "stock", key = "'' + #sku + #line.number + #state + #ids + #sku.hashCode() + #text")
+        @DistributedLock(name = "stock", key = "{'' + #sku + #line.number + #state + #ids + #sku.hashCode() + #text}")
         void write(Sku sku, Line line, Thread.State state, long[] ids, CharSequence text) {}
 
         @DistributedLock(name = "stock", key = "'%s:%s'.formatted(#parts)")
         void format(String[] parts) {}
+    }
+
+    static class ListKey {
+        @DistributedLock(name = "phone", key = "#phones")
+        void save(List<String> phones) {}
+    }
+
+    static class ConcatenatedArrayKey {
+        @DistributedLock(name = "phone", key = "'phone:' + #phones")
+        void save(long[] phones) {}
+    }
+
+    static class ComputedKeys {
+        @DistributedLock(name = "stock", key = "#tenant == null ? #sku : {#tenant, #sku}")
+        void composite(String tenant, String sku) {}
+
+        @DistributedLock(name = "stock", key = "#hash")
+        void hash(byte[] hash) {}
+
+        @DistributedLock(name = "stock", keys = "#skus")
+        void each(List<String> skus) {}
+
+        @DistributedLock(name = "stock", key = "#skus.![trim()]")
+        void projection(List<String> skus) {}
     }
 
     static class BeanInKey {

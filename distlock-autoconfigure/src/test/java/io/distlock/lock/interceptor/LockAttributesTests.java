@@ -187,13 +187,35 @@ class LockAttributesTests {
     }
 
     @Test
-    void keysThatAreNoneOrTooManyAreRefused() {
+    void emptyBatchNamesTheConditionThatLetsItRun() {
+        try (Application application = Application.start(Batches.class)) {
+            Batches bean = application.bean(Batches.class);
+
+            bean.saveAny(List.of());
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> bean.save(List.of()))
+                    .withMessageContainingAll("nothing to lock", "condition", "!#ids.isEmpty()");
+            assertThat(application.locks.requests).isEmpty();
+        }
+    }
+
+    @Test
+    void emptyListAmongOtherKeysAddsNoLock() {
+        try (Application application = Application.start(Batches.class)) {
+            application.bean(Batches.class).merge("x", List.of());
+
+            assertThat(application.locks.requests)
+                    .flatExtracting(LockRequest::keys)
+                    .containsExactly(LockKey.of("phone", "x"));
+        }
+    }
+
+    @Test
+    void keysThatAreNullOrTooManyAreRefused() {
         try (Application application = Application.start(SeveralKeys.class)) {
             SeveralKeys bean = application.bean(SeveralKeys.class);
 
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> bean.work("x", List.of()))
-                    .withMessageContaining("empty");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> bean.work("x", Arrays.asList("a", null)))
                     .withMessageContaining("null");
@@ -279,6 +301,19 @@ class LockAttributesTests {
     static class Reading {
         @DistributedLock(name = "stock", mode = LockMode.READ)
         void work() {}
+    }
+
+    static class Batches {
+        @DistributedLock(name = "phone", keys = "#ids")
+        void save(List<String> ids) {}
+
+        @DistributedLock(name = "phone", keys = "#ids", condition = "!#ids.isEmpty()")
+        void saveAny(List<String> ids) {}
+
+        @DistributedLock(
+                name = "phone",
+                keys = {"#target", "#sources"})
+        void merge(String target, List<String> sources) {}
     }
 
     static class SeveralKeys {

@@ -94,7 +94,7 @@ class LockKeysTests {
                 .withMessageContaining("empty");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> key("{#a0, #a1}", "x", null))
-                .withMessageContaining("null");
+                .withMessageContainingAll("null", "each of its parts");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> key("#order.sku", new Order(null), ""))
                 .withMessageContaining("null");
@@ -108,7 +108,7 @@ class LockKeysTests {
                 .withMessageContaining("Line");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> key("#a0", Set.of("x", "y"), ""))
-                .withMessageContaining("order");
+                .withMessageContainingAll("order", "use keys");
         assertThatIllegalArgumentException().isThrownBy(() -> key("#a0", List.of(List.of("x")), ""));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> key("#a0", new int[257], ""))

@@ -31,7 +31,7 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The expression that gives a key of a call, or several. */
-public record KeyExpression(MethodExpression expression, IdentityKeyCheck identities) {
+public record KeyExpression(MethodExpression expression, IdentityKeyCheck identities, CollectionKeyCheck collections) {
 
     /** More parts cannot fit into a key, see {@link LockKey}. */
     private static final int PARTS_MAX = 256;
@@ -65,7 +65,7 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
     }
 
     public KeyExpression(MethodExpression expression) {
-        this(expression, expression.newIdentityCheck());
+        this(expression, expression.newIdentityCheck(), expression.newCollectionCheck());
     }
 
     /** Whether there may be values of the type that make a key; an interface may be that of an enum. */
@@ -102,6 +102,7 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
      */
     public LockKey lock(String name, @Nullable Object[] arguments) {
         Object value = evaluate(arguments);
+        collections.checkKey(value);
         if (value instanceof Collection<?> parts) {
             return lock(name, parts);
         }
@@ -114,7 +115,7 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
     /**
      * One lock for each element of a list or set, whose order does not matter, or for a single value.
      *
-     * @throws InvalidLockKeyException if there is none, there are too many, or one is too long
+     * @throws InvalidLockKeyException if there are too many, or one is missing or too long
      * @throws IllegalArgumentException if one is not of a type that makes a stable key
      */
     public List<LockKey> locks(String name, @Nullable Object[] arguments) {
@@ -124,9 +125,6 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
                 : value != null && value.getClass().isArray()
                         ? Arrays.asList(ObjectUtils.toObjectArray(value))
                         : Collections.singletonList(value);
-        if (keys.isEmpty()) {
-            throw noKey("an empty list");
-        }
         if (keys.size() > LockRequest.KEYS_MAX) {
             throw new InvalidLockKeyException(
                     "%s gave %d keys, at most %d are allowed".formatted(expression, keys.size(), LockRequest.KEYS_MAX));
@@ -153,14 +151,14 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
     private LockKey lock(String name, Collection<?> values) {
         if (values instanceof Set && !(values instanceof SortedSet) && !(values instanceof LinkedHashSet)) {
             throw new IllegalArgumentException(
-                    "%s gave a set without an order, so equal sets could make different keys; sort it"
+                    "%s gave a set without an order, so equal sets could make different keys; use keys to lock each element, or sort it for one composite key"
                             .formatted(expression));
         }
         if (values.isEmpty()) {
             throw noKey("an empty list");
         }
         if (values.size() > PARTS_MAX) {
-            throw new InvalidLockKeyException("%s gave %d key parts, at most %d are allowed; use an id or a hash"
+            throw new InvalidLockKeyException("%s gave %d key parts, at most %d are allowed; use an id or a hash for one lock, or keys with smaller batches to lock each element"
                     .formatted(expression, values.size(), PARTS_MAX));
         }
         return LockKey.of(name, values.stream().flatMap(this::parts).toArray());
@@ -222,6 +220,6 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
 
     private InvalidLockKeyException noKey(String what) {
         return new InvalidLockKeyException(
-                "%s gave %s; without a key all calls would share one lock".formatted(expression, what));
+                "%s gave %s; a key and each of its parts need a value".formatted(expression, what));
     }
 }

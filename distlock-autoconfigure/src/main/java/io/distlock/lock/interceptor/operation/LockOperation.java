@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.lock.InvalidLockKeyException;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.OnBusy;
 import io.distlock.lock.OnLost;
@@ -41,9 +43,16 @@ public record LockOperation(
     /** @throws IllegalArgumentException if the arguments give no key, or too many */
     public LockRequest request(@Nullable Object[] arguments) {
         if (!keys.isEmpty()) {
-            return template.withKeys(keys.stream()
+            List<LockKey> locks = keys.stream()
                     .flatMap(several -> several.locks(name(), arguments).stream())
-                    .toList());
+                    .toList();
+            if (locks.isEmpty()) {
+                throw new InvalidLockKeyException(
+                        ("%s gave an empty list, so there is nothing to lock. To run such calls without a lock, set"
+                                        + " a condition such as \"!#ids.isEmpty()\"")
+                                .formatted(keys.get(0).expression()));
+            }
+            return template.withKeys(locks);
         }
         return key.isEmpty() ? template : template.withKeys(List.of(key.get().lock(name(), arguments)));
     }

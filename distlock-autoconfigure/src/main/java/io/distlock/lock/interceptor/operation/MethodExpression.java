@@ -80,6 +80,10 @@ public final class MethodExpression {
         return new IdentityKeyCheck(expression.getAST(), types);
     }
 
+    CollectionKeyCheck newCollectionCheck() {
+        return new CollectionKeyCheck(expression.getAST(), types);
+    }
+
     /** Says that it can never give what is needed. */
     DistributedLockConfigurationException refusal(String action) {
         return new DistributedLockConfigurationException(

@@ -84,6 +84,32 @@ class DistlockProblemDetailsAutoConfigurationTests {
     }
 
     @Test
+    void catchAllHandlerAloneDisclosesTheHolder() {
+        servlet.withUserConfiguration(CatchAll.class)
+                .run(context -> assertThat(MockMvcTester.from(context).get().uri("/busy"))
+                        .hasStatus(HttpStatus.INTERNAL_SERVER_ERROR)
+                        .hasBodyTextEqualTo(SECRET));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"busy, 423", "conflict, 409", "lost, 409", "away, 503", "invalid, 400", "wrapped, 423"})
+    void recipePrecedesACatchAllHandler(String what, int status) {
+        servlet.withUserConfiguration(CatchAll.class, LockErrors.class)
+                .run(context -> assertThat(MockMvcTester.from(context).get().uri("/" + what))
+                        .hasStatus(status)
+                        .bodyText()
+                        .doesNotContain("sku-1", "pod-7"));
+        reactive.withUserConfiguration(CatchAll.class, LockErrors.class)
+                .run(context -> WebTestClient.bindToApplicationContext(context)
+                        .build()
+                        .get()
+                        .uri("/" + what)
+                        .exchange()
+                        .expectStatus()
+                        .isEqualTo(status));
+    }
+
+    @Test
     void statusOfAnExceptionOfTheApplicationWins() {
         servlet.run(context ->
                 assertThat(MockMvcTester.from(context).get().uri("/sold")).hasStatus(HttpStatus.GONE));
@@ -119,6 +145,16 @@ class DistlockProblemDetailsAutoConfigurationTests {
 
         SoldException(Throwable cause) {
             super(cause);
+        }
+    }
+
+    @RestControllerAdvice
+    static class CatchAll {
+
+        @ExceptionHandler
+        @ResponseStatus(HttpStatus.INTERNAL_SERVER_ERROR)
+        String any(Exception failure) {
+            return String.valueOf(failure.getMessage());
         }
     }
 
