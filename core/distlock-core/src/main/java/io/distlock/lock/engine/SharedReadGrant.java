@@ -122,9 +122,8 @@ final class SharedReadGrant {
         waiter.refuse(
                 silence != null
                         ? silence
-                        : new LockNotAcquiredException(
-                                "Lock '%s' was not acquired for reading: %s; %s"
-                                        .formatted(key, why, waiter.busyReason())),
+                        : new LockNotAcquiredException("Lock '%s' was not acquired for reading: %s; %s"
+                                .formatted(key, why, waiter.busyReason())),
                 monitor);
         if (waiting.isEmpty()) {
             end();

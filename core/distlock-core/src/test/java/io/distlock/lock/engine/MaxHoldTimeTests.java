@@ -85,7 +85,8 @@ class MaxHoldTimeTests {
         LockKey later = LockKey.of("stock", "sku-2");
         LockEngine other = fixture.otherEngine();
         LockHandle blocker = fixture.acquire(other, LockRequest.of(later));
-        CompletableFuture<LockHandle> both = fixture.ask(LIMITED.withMode(mode).withKeys(List.of(REQUEST.key(), later)));
+        CompletableFuture<LockHandle> both =
+                fixture.ask(LIMITED.withMode(mode).withKeys(List.of(REQUEST.key(), later)));
         fixture.pass(MAX.multipliedBy(2));
 
         blocker.release();

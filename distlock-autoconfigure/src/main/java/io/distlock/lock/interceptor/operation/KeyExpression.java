@@ -158,8 +158,9 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
             throw noKey("an empty list");
         }
         if (values.size() > PARTS_MAX) {
-            throw new InvalidLockKeyException("%s gave %d key parts, at most %d are allowed; use an id or a hash for one lock, or keys with smaller batches to lock each element"
-                    .formatted(expression, values.size(), PARTS_MAX));
+            throw new InvalidLockKeyException(
+                    "%s gave %d key parts, at most %d are allowed; use an id or a hash for one lock, or keys with smaller batches to lock each element"
+                            .formatted(expression, values.size(), PARTS_MAX));
         }
         return LockKey.of(name, values.stream().flatMap(this::parts).toArray());
     }
