@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
+import java.sql.PreparedStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,13 @@ class RepeatedCallsIT {
                                 "CREATE FUNCTION total() RETURNS INT READS SQL DATA RETURN (SELECT max(n) FROM item)",
                                 "CREATE PROCEDURE take() " + TAKE,
                                 "CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW " + TAKE));
+        schema.add("CREATE TABLE line (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES cart (id))");
+        for (String function : List.of("similarity", "currval")) {
+            schema.add("CREATE FUNCTION %s(a INT, b INT) RETURNS INT ".formatted(function)
+                    + (DatabaseServer.isPostgres()
+                            ? "LANGUAGE sql AS 'SELECT max(n) FROM item'"
+                            : "READS SQL DATA RETURN (SELECT max(n) FROM item)"));
+        }
         schema.forEach(sql -> cluster.jdbc("shop").sql(sql).update());
         for (String name : List.of("stock", "account", "order")) {
             SERVICES.put(
@@ -89,7 +97,7 @@ class RepeatedCallsIT {
                             ServiceMode.JOINED.configuration(),
                             "spring.datasource.url=" + cluster.url("shop"),
                             "distlock.txn.log.scope=shared",
-                            "distlock.txn.lock-wait=40s",
+                            "distlock.txn.lock-wait=10s",
                             "distlock.txn.xa.enabled=" + name.equals("account")));
         }
     }
@@ -127,8 +135,8 @@ class RepeatedCallsIT {
                     "order",
                     "stock",
                     "a",
-                    () -> call("stock", "order", "b", () -> jdbc("order").execute(FILL)));
-            jdbc("order").execute(TAKE);
+                    () -> call("stock", "order", "b", () -> run("order", "", "SELECT n FROM parent", FILL)));
+            run("order", "", TAKE, "UPDATE parent SET n = 1");
         });
 
         assertThat(List.of(valueOf("item"), valueOf("cart"))).containsExactly(2, 1);
@@ -218,7 +226,7 @@ class RepeatedCallsIT {
             });
         });
 
-        assertThat(seconds.get()).isBetween(20, 40);
+        assertThat(seconds.get()).isBetween(5, 10);
     }
 
     @ParameterizedTest
@@ -258,6 +266,95 @@ class RepeatedCallsIT {
 
         assertThat(valueOf("item")).isOne();
         assertThat(output).doesNotContain(UNDONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"similarity", "currval"})
+    void storedFunctionWithAFamiliarNameIsRejected(String function) {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run("stock", "a", TAKE);
+                    run("stock", "b", "SELECT %s(1, 2)".formatted(function));
+                }))
+                .isInstanceOf(HttpServerErrorException.class);
+    }
+
+    /** JPA and MyBatis batches send a change later than the application makes it. */
+    @Test
+    void callbackThatCopiesARowWithAnUnflushedChangeIsRejected() {
+        assertThatThrownBy(() -> inTransaction(() -> jdbc("order").execute(TAKE, (PreparedStatement batch) -> {
+                    batch.addBatch();
+                    call(
+                            "order",
+                            "stock",
+                            "a",
+                            () -> call("stock", "order", "b", () -> jdbc("order")
+                                    .execute("UPDATE cart SET n = (SELECT n FROM item)")));
+                    return batch.executeBatch();
+                })))
+                .hasStackTraceContaining("cannot see");
+    }
+
+    @Test
+    void childOfAnUncommittedParentIsRejectedWithAReason() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run("stock", "a", "INSERT INTO cart VALUES (2, 0, 0)");
+                    run("stock", "b", "INSERT INTO line VALUES (2)");
+                }))
+                .satisfies(failure -> assertThat(failure.getSuppressed()).isNotEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void writeThroughTheConnectionOfAStatementIsNoticed(String service) {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    call("order", service, "a", () -> jdbc(service).execute(FILL, (PreparedStatement first) -> {
+                        try (PreparedStatement second = first.getConnection().prepareStatement(TAKE)) {
+                            return first.executeUpdate() + second.executeUpdate();
+                        }
+                    }));
+                    run(service, "b", "SELECT n FROM item");
+                }))
+                .isInstanceOf(HttpServerErrorException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    SELECT reverse('a') FROM audited                          | SELECT n FROM audited
+    SELECT 1 FROM item JOIN parent USING (id) FOR UPDATE      | SELECT n FROM cart
+    WITH c AS (SELECT n FROM item) SELECT reverse('a') FROM c | SELECT n FROM cart
+    DELETE FROM cart WHERE id = 2                             | SELECT 1 FROM line
+    select i.n from item i where i.id=1 for update            | select c.n from cart c where c.id in (1,2) limit 1
+    """)
+    void independentStatementsCommit(String first, String second) throws Exception {
+        inTransaction(() -> {
+            run("stock", "a", TAKE, first);
+            run("stock", "b", second);
+        });
+
+        assertThat(valueOf("item")).isOne();
+    }
+
+    @Test
+    void queryWithAFunctionDoesNotHideASwallowedRollback(CapturedOutput output) throws Exception {
+        inTransaction(() -> call("order", "stock", "b", () -> {
+            jdbc("stock").execute("SELECT reverse('a')");
+            fail("marked");
+        }));
+
+        assertThat(output.getAll().lines().filter(line -> line.contains(UNDONE)))
+                .hasSize(1);
+    }
+
+    @Test
+    void catalogQueryNeverPrecedesAUseOfTheRowCount() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run("stock", "a", "UPDATE parent SET n = n + 1");
+                    run("stock", "b", TAKE, "UPDATE cart SET n = ROW_COUNT()");
+                }))
+                .hasStackTraceContaining("a statement with ROW_COUNT");
     }
 
     private static void fail(String how) {

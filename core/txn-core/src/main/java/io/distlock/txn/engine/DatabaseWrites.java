@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,24 @@ public final class DatabaseWrites {
      * @param names the tables and routines that it has used; empty if they are unknown
      */
     public record Write(
-            String database, String service, String handler, boolean byCaller, Optional<Set<String>> names) {}
+            String database, String service, String handler, boolean byCaller, Optional<Set<String>> names) {
+
+        /** Precedes a name that was only read. That matters to the callers, which may have had unflushed changes. */
+        public static final String READ = "*";
+
+        public Set<String> reads() {
+            return names.orElse(Set.of()).stream()
+                    .filter(name -> name.startsWith(READ))
+                    .map(name -> name.substring(READ.length()))
+                    .collect(Collectors.toSet());
+        }
+
+        public Write withoutReads() {
+            return new Write(database, service, handler, byCaller, names.map(all -> all.stream()
+                    .filter(name -> !name.startsWith(READ))
+                    .collect(Collectors.toSet())));
+        }
+    }
 
     /**
      * What a request or response carries.
@@ -88,6 +106,8 @@ public final class DatabaseWrites {
     private final Set<Write> ofCallees = new CopyOnWriteArraySet<>();
     private final Set<String> undone = new CopyOnWriteArraySet<>();
     private volatile @Nullable Role role;
+    private volatile boolean isCheckedCall;
+    private volatile boolean sharesDatabase;
     private volatile @Nullable String rejection;
     private volatile @Nullable List<Write> finalWrites;
 
@@ -116,6 +136,17 @@ public final class DatabaseWrites {
                 request.map(Summary::mode).orElse(Mode.WARN),
                 handler,
                 request.map(Summary::writes).orElse(List.of()));
+        isCheckedCall = request.filter(summary -> summary.mode() != Mode.IGNORE).isPresent();
+    }
+
+    /** Whether this is an incoming call whose caller checks for conflicts. */
+    public boolean isCheckedCall() {
+        return isCheckedCall;
+    }
+
+    /** Whether a statement has run in a database that other work of the transaction has written to. */
+    public boolean sharesDatabase() {
+        return sharesDatabase;
     }
 
     /** Registers a branch of this process. Any thread may ask whether and what it has written. */
@@ -145,19 +176,21 @@ public final class DatabaseWrites {
         String location = database.location();
         String service = current.policy().service();
         String handler = current.handler().get();
-        Stream.concat(
+        List<Write> others = Stream.concat(
                         current.received().stream().filter(write -> conflicts(write, service, handler)),
                         ofCallees.stream())
                 .filter(write -> write.database().equals(location))
-                .forEach(write -> conflict.apply(write)
-                        .ifPresent(reason -> report(
-                                current,
-                                "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction. %s"
-                                        .formatted(
-                                                describe(service, handler),
-                                                database.name(),
-                                                describe(write.service(), write.handler()),
-                                                reason))));
+                .toList();
+        sharesDatabase |= !others.isEmpty();
+        others.forEach(write -> conflict.apply(write)
+                .ifPresent(reason -> report(
+                        current,
+                        "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction. %s"
+                                .formatted(
+                                        describe(service, handler),
+                                        database.name(),
+                                        describe(write.service(), write.handler()),
+                                        reason))));
     }
 
     /** Describes the writes so far to a service that is about to be called; empty if nothing is checked. */
@@ -165,6 +198,7 @@ public final class DatabaseWrites {
         return Optional.ofNullable(role).map(current -> {
             Stream<Write> all = Stream.of(ownWrites(current, true), current.received(), ofCallees)
                     .flatMap(writes -> writes.stream())
+                    .map(Write::withoutReads)
                     .distinct();
             return new Summary(
                     current.mode(),

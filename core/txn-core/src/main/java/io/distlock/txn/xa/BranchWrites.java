@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * What the statements of one branch have written, according to their SQL. Confined to the thread of the transaction, apart from {@link
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class BranchWrites {
 
     private static final int NAMES_MAX = 100;
+    private static final Pattern LOCKING = Pattern.compile("\\b(?:update|share)\\b", Pattern.CASE_INSENSITIVE);
 
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Map<Object, Boolean> atSavepoints = new WeakHashMap<>();
@@ -23,9 +25,9 @@ public final class BranchWrites {
     private boolean remains;
 
     /**
-     * Records a statement other than a plain read, before it runs. The tables of a query count too, because it locks or updates their rows.
+     * Records a statement other than a plain read, before it runs. The tables of a locking read count too.
      *
-     * @return whether it may change data
+     * @return false for queries and settings
      */
     public boolean add(String sql) {
         hasStatements = true;
@@ -36,13 +38,13 @@ public final class BranchWrites {
             return true;
         }
         boolean hasTargets = !statement.targets().isEmpty();
-        names.addAll(hasTargets ? statement.targets() : statement.tables());
+        names.addAll(hasTargets || !LOCKING.matcher(sql).find() ? statement.targets() : statement.tables());
         names.addAll(statement.routines());
         wasAttempted |= hasTargets;
-        return hasTargets || !statement.routines().isEmpty();
+        return hasTargets;
     }
 
-    /** Records that the application has access to the driver, or that the server reports a write that no statement explains. */
+    /** Records that the application can write without SQL, or that the server reports a write that no statement explains. */
     public void addUndetermined() {
         isUndetermined = true;
         remains = true;

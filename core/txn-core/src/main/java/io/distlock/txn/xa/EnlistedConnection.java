@@ -50,11 +50,12 @@ final class EnlistedConnection {
                         ((Class<?>) arguments[0]).isInstance(proxy) || connection.isWrapperFor((Class<?>) arguments[0]);
                     case "unwrap" ->
                         ((Class<?>) arguments[0]).isInstance(proxy) ? proxy : unwrap((Class<?>) arguments[0]);
-                    default -> call(closed.get(), method, arguments);
+                    default -> call((Connection) proxy, closed.get(), method, arguments);
                 });
     }
 
-    private @Nullable Object call(boolean closed, Method method, @Nullable Object @Nullable [] arguments)
+    private @Nullable Object call(
+            Connection handle, boolean closed, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
@@ -84,7 +85,8 @@ final class EnlistedConnection {
         }
         Object result = writes.call(method, arguments, () -> Invocations.forward(connection, method, arguments));
         return result instanceof Statement statement && owner.lockWaits().mayApply()
-                ? LockWaitStatement.wrap(method.getReturnType(), statement, owner.lockWaits(), branch.lockWait())
+                ? LockWaitStatement.wrap(
+                        method.getReturnType(), statement, handle, owner.lockWaits(), branch.lockWait())
                 : result;
     }
 

@@ -23,15 +23,16 @@ final class EnlistedWrites {
     private final DatabaseWrites.Database database;
     private final Connection connection;
     private final BranchWrites written = new BranchWrites();
-    private final TableConflicts conflicts = new TableConflicts();
+    private final TableConflicts conflicts;
     private volatile boolean hasWritten;
 
-    EnlistedWrites(Transaction transaction, DatabaseWrites.Database database, Connection connection) {
+    EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
         this.writes = transaction instanceof AdoptingTransaction adopting ? adopting.writes() : null;
         this.database = database;
+        this.conflicts = new TableConflicts(database::initialGrants);
         this.connection = connection;
         if (writes != null) {
-            writes.track(database, () -> hasWritten, written::names);
+            writes.track(database, () -> hasWritten, () -> written.names().map(conflicts::withReads));
         }
     }
 
@@ -40,6 +41,9 @@ final class EnlistedWrites {
     Object call(Method method, @Nullable Object @Nullable [] arguments, Invocations.Call call) throws Throwable {
         if (writes == null || !CREATORS.contains(method.getName())) {
             return call.run();
+        }
+        if (SqlEffect.isUpdatable(method, arguments)) {
+            written.addUndetermined();
         }
         SqlEffect effect = SqlEffect.ofCreation(method, arguments);
         if (arguments != null && arguments[0] instanceof String sql) {
@@ -55,7 +59,7 @@ final class EnlistedWrites {
     }
 
     private void beforeStatement(String sql, SqlEffect effect) {
-        Objects.requireNonNull(writes).checkUse(database, write -> conflicts.find(connection, sql, write.names()));
+        conflicts.check(Objects.requireNonNull(writes), database, connection, sql);
         if (effect != SqlEffect.READ) {
             warnIfCommitting(sql);
             written.add(sql);

@@ -60,6 +60,11 @@ public final class JoinedPool {
         return participant.sessions();
     }
 
+    /** Creates the check for one call or transaction. */
+    public TableConflicts newTableConflicts() {
+        return new TableConflicts(participant.sessions()::initialGrants);
+    }
+
     /** Borrows a connection from the pool. */
     public Connection getConnection() throws SQLException {
         return pool.getConnection();

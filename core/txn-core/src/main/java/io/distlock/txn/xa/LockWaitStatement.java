@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
@@ -13,21 +14,24 @@ import org.jspecify.annotations.Nullable;
 final class LockWaitStatement implements InvocationHandler {
 
     private final Statement statement;
+    private final Connection handle;
     private final LockWaits limits;
     private final ConnectionLockWait lockWait;
 
-    private LockWaitStatement(Statement statement, LockWaits limits, ConnectionLockWait lockWait) {
+    private LockWaitStatement(Statement statement, Connection handle, LockWaits limits, ConnectionLockWait lockWait) {
         this.statement = statement;
+        this.handle = handle;
         this.limits = limits;
         this.lockWait = lockWait;
     }
 
     /** @param type the interface that the application asked for */
-    static Object wrap(Class<?> type, Statement statement, LockWaits limits, ConnectionLockWait lockWait) {
+    static Object wrap(
+            Class<?> type, Statement statement, Connection handle, LockWaits limits, ConnectionLockWait lockWait) {
         return Proxy.newProxyInstance(
                 LockWaitStatement.class.getClassLoader(),
                 new Class<?>[] {type},
-                new LockWaitStatement(statement, limits, lockWait));
+                new LockWaitStatement(statement, handle, limits, lockWait));
     }
 
     @Override
@@ -36,6 +40,9 @@ final class LockWaitStatement implements InvocationHandler {
             throws Throwable {
         if (method.getName().equals("equals")) {
             return arguments != null && proxy == arguments[0];
+        }
+        if (method.getName().equals("getConnection")) {
+            return handle; // its statements are limited and tracked too
         }
         Invocations.Call call = () -> Invocations.forward(statement, method, arguments);
         return method.getName().startsWith("execute") ? limits.execute(lockWait, call) : call.run();

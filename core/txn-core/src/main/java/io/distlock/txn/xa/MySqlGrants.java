@@ -12,28 +12,49 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The privileges of a session on its whole database. MySQL and MariaDB hide the triggers and routines for which a user has none. */
 record MySqlGrants(String database, Set<String> privileges) {
 
+    private static final Logger log = LoggerFactory.getLogger(MySqlGrants.class);
     private static final Pattern GRANT =
             Pattern.compile("(GRANT|REVOKE) ([A-Z_, ]+) ON (?:\\*|[`\"](.+?)[`\"])\\.\\* .*");
 
-    /** Unlike the privilege tables of information_schema, SHOW GRANTS includes active roles. */
-    static MySqlGrants of(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            String database;
-            try (ResultSet row = statement.executeQuery("SELECT COALESCE(DATABASE(), '')")) {
-                row.next();
-                database = row.getString(1);
-            }
+    /**
+     * Reads the privileges of a session.
+     *
+     * @param initial the {@link #list} at startup. MySQL lists a later grant at once, but open sessions do not get it
+     */
+    static MySqlGrants of(Connection connection, List<String> initial) throws SQLException {
+        String database;
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT COALESCE(DATABASE(), '')")) {
+            row.next();
+            database = row.getString(1);
+        }
+        Set<String> privileges = new HashSet<>(parse(database, list(connection)).privileges());
+        privileges.retainAll(parse(database, initial).privileges());
+        return new MySqlGrants(database, privileges);
+    }
+
+    /** Unlike the tables of information_schema, SHOW GRANTS includes active roles. Empty on other databases, or if the query fails. */
+    static List<String> list(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        if (!"MySQL".equals(product) && !"MariaDB".equals(product)) {
+            return List.of();
+        }
+        try (Statement statement = TableCatalog.unfiltered(connection).createStatement();
+                ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
             List<String> lines = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
-                while (rows.next()) {
-                    lines.add(rows.getString(1));
-                }
+            while (rows.next()) {
+                lines.add(rows.getString(1));
             }
-            return parse(database, lines);
+            return lines;
+        } catch (SQLException e) {
+            log.debug("The privileges of the database user are unknown", e);
+            return List.of();
         }
     }
 
@@ -73,8 +94,9 @@ record MySqlGrants(String database, Set<String> privileges) {
         }
         String privilege = name.endsWith(SqlNames.ROUTINE) ? "EXECUTE" : "TRIGGER";
         if (!privileges.contains(privilege)) {
-            throw new SQLException("the catalog is incomplete until the database user gets GRANT %s ON `%s`.*"
-                    .formatted(privilege, database));
+            throw new SQLException(
+                    "the server hides triggers and routines until the database user gets GRANT TRIGGER, EXECUTE ON `%s`.* and this service restarts"
+                            .formatted(database));
         }
     }
 

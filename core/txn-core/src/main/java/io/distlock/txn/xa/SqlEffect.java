@@ -51,13 +51,15 @@ public enum SqlEffect {
 
     /** The least effect of the statement that a method of {@link java.sql.Connection} creates. An updatable result set can write. */
     public static SqlEffect ofCreation(Method creator, @Nullable Object @Nullable [] arguments) {
-        if (arguments == null) {
-            return READ;
-        }
+        return ofArguments(arguments).and(isUpdatable(creator, arguments) ? UNKNOWN : READ);
+    }
+
+    /** Whether that statement returns updatable result sets. */
+    public static boolean isUpdatable(Method creator, @Nullable Object @Nullable [] arguments) {
         int concurrency = creator.getName().equals("createStatement") ? 1 : 2;
-        boolean isUpdatable =
-                arguments.length > concurrency && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
-        return ofArguments(arguments).and(isUpdatable ? UNKNOWN : READ);
+        return arguments != null
+                && arguments.length > concurrency
+                && Objects.equals(arguments[concurrency], ResultSet.CONCUR_UPDATABLE);
     }
 
     /** The effect of the SQL that a JDBC method takes as its first argument, if any. */
@@ -126,11 +128,6 @@ public enum SqlEffect {
     /** The greater of two effects. */
     public SqlEffect and(SqlEffect other) {
         return compareTo(other) >= 0 ? this : other;
-    }
-
-    /** Whether a word before a parenthesis is a keyword, a type, or a built-in function without side effects. */
-    static boolean isBuiltIn(String word) {
-        return BEFORE_PARENTHESIS.contains(word);
     }
 
     static int endOfToken(String sql, int start, @Nullable String previousWord) {

@@ -32,9 +32,12 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
     /** After these, a keyword begins no clause: FOR UPDATE, DO UPDATE, IS DISTINCT FROM. */
     private static final Set<String> BEFORE_PHRASE = SqlEffect.words("for do then distinct as");
 
-    /** Further words that a parenthesis can follow, and that use no table. */
+    /** Keywords, and functions that applications do not redefine. The catalog decides about all others. */
     private static final Set<String> NOT_ROUTINES = SqlEffect.words(
-            "value set conflict key insert returning nextval currval lastval last_insert_id row_count set_config current_setting sysdate");
+            """
+    all and any array as between by case conflict distinct else except exists from group having in index insert intersect
+    join key lateral like limit not on or over row select set then union using value values when where
+    abs avg cast coalesce concat count found_rows last_insert_id lower max min now nullif replace round row_count sum upper""");
 
     /** PostgreSQL truncates longer names. */
     private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_-]{1,63}(?:\\.[\\p{L}\\p{N}_-]{1,63})?");
@@ -113,6 +116,7 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
         boolean isInTableList;
         boolean expectsTable;
         boolean namesTargets;
+        boolean hasJoin;
     }
 
     private static final class Parser {
@@ -157,7 +161,10 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
                 level = outer.pop();
                 return true;
             }
-            if (!hasBegun && !STATEMENTS.contains(token.keyword())) {
+            // MariaDB's SET STATEMENT can precede any other statement.
+            if (hasBegun
+                    ? !level.isStatement && previous.is("set") && token.is("statement")
+                    : !STATEMENTS.contains(token.keyword())) {
                 return false;
             }
             hasBegun = true;
@@ -213,17 +220,20 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
                 case "update" -> beginWrite(true, true);
                 case "delete" -> beginWrite(false, false);
                 case "from", "using" -> {
-                    if (level.isStatement) {
+                    if (level.isStatement && !(keyword.equals("using") && hasArguments && level.hasJoin)) {
                         beginTableList();
                     }
                 }
-                case "join", "table" -> beginTableList();
+                case "join", "table" -> {
+                    level.hasJoin = true;
+                    beginTableList();
+                }
                 case ",", "straight_join" -> level.expectsTable = level.isInTableList;
                 case "select", "where", "group", "order", "having", "limit" -> {
                     level.isStatement |= keyword.equals("select");
                     endTableList();
                 }
-                case "set" -> {
+                case "set", "returning" -> {
                     if (level.namesTargets) {
                         endTableList();
                     }
@@ -252,7 +262,7 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
         }
 
         private void addRoutine(Token token) {
-            if (token.isName() && !SqlEffect.isBuiltIn(token.keyword()) && !NOT_ROUTINES.contains(token.keyword())) {
+            if (token.isName() && !NOT_ROUTINES.contains(token.keyword())) {
                 names.routines.add(token.name() + ROUTINE);
             }
         }

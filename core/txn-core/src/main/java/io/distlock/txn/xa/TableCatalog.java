@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ final class TableCatalog {
         JOIN pg_catalog.pg_class child ON child.oid = conrelid
     UNION SELECT proname, 'ROUTINE', proname FROM pg_catalog.pg_proc JOIN wanted ON proname = name
         JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace
-        WHERE (nspname <> 'pg_catalog' AND (probin IS NULL OR provolatile <> 'i')) OR proname ~ 'to_xml|^lo_|^ts_stat'""";
+        WHERE (nspname <> 'pg_catalog' AND (probin IS NULL OR provolatile <> 'i') AND proname <> 'gen_random_uuid') OR proname ~ 'to_xml|^lo_|^ts_stat'""";
 
     private static final String MYSQL =
             """
@@ -90,7 +91,17 @@ final class TableCatalog {
 
     private final Map<String, Set<Fact>> facts = new HashMap<>();
     private final Set<String> loaded = new HashSet<>();
+    private final Supplier<List<String>> initialGrants;
     private @Nullable MySqlGrants grants;
+
+    TableCatalog(Supplier<List<String>> initialGrants) {
+        this.initialGrants = initialGrants;
+    }
+
+    /** A filter such as Druid's rejects queries of the catalog. */
+    static Connection unfiltered(Connection pooled) throws SQLException {
+        return pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
+    }
 
     /** Returns the form in which names are compared: without qualifier and suffix, in lower case. */
     static String keyOf(String name) {
@@ -108,8 +119,7 @@ final class TableCatalog {
         if (missing.isEmpty()) {
             return;
         }
-        // A filter such as Druid's rejects queries of the catalog.
-        Connection connection = pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
+        Connection connection = unfiltered(pooled);
         String query = queryFor(connection, missing)
                 .replace(":names", String.join(", ", Collections.nCopies(missing.size(), "?")));
         try (PreparedStatement statement = connection.prepareStatement(query)) {
@@ -145,7 +155,7 @@ final class TableCatalog {
             case "H2" -> H2;
             case "MySQL", "MariaDB" -> {
                 if (grants == null) {
-                    grants = MySqlGrants.of(connection);
+                    grants = MySqlGrants.of(connection, initialGrants.get());
                 }
                 for (String name : names) {
                     grants.requireVisible(name);

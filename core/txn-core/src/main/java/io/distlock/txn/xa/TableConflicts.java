@@ -1,17 +1,57 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.xa.TableCatalog.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides whether a statement can depend on what another branch has written to the same database. Confined to one thread at a time. */
+/** Decides whether a statement can depend on what another branch has written to the same database. Confined to one thread at a time,
+ * apart from {@link #withReads}. */
 public final class TableConflicts {
 
-    private final TableCatalog catalog = new TableCatalog();
+    private static final int READS_MAX = 30;
+    private static final String ANY_TABLE = "*";
+
+    /** A query of the catalog would change their results. */
+    private static final Pattern USES_PREVIOUS_STATEMENT =
+            Pattern.compile("\\b(?:row_count|found_rows)\\s*\\(", Pattern.CASE_INSENSITIVE);
+
+    private final TableCatalog catalog;
+    private final Set<String> reads = ConcurrentHashMap.newKeySet();
+
+    TableConflicts(Supplier<List<String>> initialGrants) {
+        this.catalog = new TableCatalog(initialGrants);
+    }
+
+    /** Reports the conflicts of a statement that is about to run on the connection. */
+    public void check(DatabaseWrites writes, DatabaseWrites.Database database, Connection connection, String sql) {
+        if (writes.isCheckedCall() && !reads.contains(ANY_TABLE)) {
+            reads.addAll(SqlNames.of(sql)
+                    .filter(any -> reads.size() < READS_MAX)
+                    .map(names -> union(names.tables(), names.routines()))
+                    .orElse(Set.of(ANY_TABLE)));
+        }
+        writes.checkUse(
+                database, write -> find(connection, sql, write.withoutReads().names())
+                        .or(() -> findDelayed(connection, sql, write.reads())));
+    }
+
+    /** Adds what this call has only read to the names that it has written. */
+    public Set<String> withReads(Set<String> written) {
+        Set<String> names = new TreeSet<>(written);
+        reads.stream()
+                .filter(name -> !written.contains(name))
+                .forEach(name -> names.add(DatabaseWrites.Write.READ + name));
+        return names;
+    }
 
     /**
      * Returns a sentence that names the shared table, or says why that cannot be determined. Empty if there is no conflict.
@@ -19,40 +59,61 @@ public final class TableConflicts {
      * @param connection on which the statement is about to run
      * @param written see {@link BranchWrites#names}
      */
-    public Optional<String> find(Connection connection, String sql, Optional<Set<String>> written) {
+    Optional<String> find(Connection connection, String sql, Optional<Set<String>> written) {
         SqlNames statement = SqlNames.of(sql).orElse(null);
         if (statement == null) {
             return undetermined("this statement is a procedure call, DDL or other SQL that is not analyzed");
         }
-        Set<String> used = new TreeSet<>(statement.tables());
-        used.addAll(statement.routines());
+        Set<String> used = union(statement.tables(), statement.routines());
         if (used.isEmpty()) {
             return Optional.empty();
         }
         if (written.isEmpty()) {
             return undetermined(
-                    "the earlier work ran a procedure or other SQL that is not analyzed, or passed through an older release");
+                    "the earlier work ran a procedure or other SQL that is not analyzed, used the driver's API or very many tables, or passed through an older release");
         }
         Optional<String> obvious = shared(used, written.get());
         if (obvious.isPresent() || written.get().isEmpty()) {
             return obvious;
         }
-        try {
-            return findInCatalog(connection, used, statement.targets(), written.get());
-        } catch (SQLException e) {
-            return undetermined(String.valueOf(e.getMessage()));
+        return USES_PREVIOUS_STATEMENT.matcher(sql).find()
+                ? undetermined("a statement with ROW_COUNT or FOUND_ROWS cannot be checked")
+                : findInCatalog(connection, used, statement.targets(), written.get());
+    }
+
+    /** JPA and batches send a change later than the application makes it, so a call in between may have missed it. */
+    private Optional<String> findDelayed(Connection connection, String sql, Set<String> readByCall) {
+        Set<String> targets = SqlNames.of(sql).map(SqlNames::targets).orElse(Set.of());
+        if (readByCall.isEmpty() || targets.isEmpty() || !mayBeDelayed()) {
+            return Optional.empty();
         }
+        return (readByCall.contains(ANY_TABLE)
+                        ? undetermined("the call has read very many tables")
+                        : findInCatalog(connection, readByCall, Set.of(), targets))
+                .map(reason ->
+                        "That call may also have missed this change, which JPA or a batch sends only now. " + reason);
+    }
+
+    private static boolean mayBeDelayed() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.event.")
+                        || frame.getClassName().startsWith("org.eclipse.persistence.")
+                        || frame.getMethodName().matches("execute(Large)?Batch")));
     }
 
     private Optional<String> findInCatalog(
-            Connection connection, Set<String> used, Set<String> targets, Set<String> written) throws SQLException {
-        catalog.load(connection, union(used, written));
-        Set<String> earlier = withCascades(connection, written);
-        Set<String> changed = withCascades(connection, targets);
-        Set<String> later = union(used, changed);
-        return shared(later, earlier).or(() -> union(later, earlier).stream()
-                .flatMap(name -> hiddenUse(name, earlier.contains(name) || changed.contains(name)).stream())
-                .findFirst());
+            Connection connection, Set<String> used, Set<String> targets, Set<String> written) {
+        try {
+            catalog.load(connection, union(used, written));
+            Set<String> earlier = withCascades(connection, written);
+            Set<String> changed = withCascades(connection, targets);
+            Set<String> later = union(used, changed);
+            return shared(later, earlier).or(() -> union(later, earlier).stream()
+                    .flatMap(name -> hiddenUse(name, earlier.contains(name) || changed.contains(name)).stream())
+                    .findFirst());
+        } catch (SQLException e) {
+            return undetermined(String.valueOf(e.getMessage()));
+        }
     }
 
     private Set<String> withCascades(Connection connection, Set<String> tables) throws SQLException {

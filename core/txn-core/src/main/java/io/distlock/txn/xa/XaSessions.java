@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -52,6 +53,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private final SynchronousStandby standby = new SynchronousStandby();
     private volatile String scope = "";
     private volatile @Nullable String location;
+    private volatile @Nullable List<String> initialGrants;
     private volatile long locatedNanos;
     private volatile boolean replica;
     private volatile boolean closed;
@@ -230,6 +232,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         return scope;
     }
 
+    /** Returns the {@link MySqlGrants#list} of the first session, which recovery opens at startup. */
+    List<String> initialGrants() {
+        return Objects.requireNonNullElse(initialGrants, List.of());
+    }
+
     /** Whether the server was a replica at the last check. */
     boolean ledToReplica() {
         return replica;
@@ -325,6 +332,9 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 limitWaits(jdbc.connection());
                 scope = BranchScope.of(jdbc.connection());
+                if (initialGrants == null) {
+                    initialGrants = MySqlGrants.list(jdbc.connection());
+                }
                 standby.warnIfCancellationIsHidden(jdbc.connection());
             }
             var unused = checkForReplica(session);

@@ -22,7 +22,7 @@ class SqlNamesTests {
     SELECT stock, `order` FROM item i, shop."Cart" c ORDER BY a, b           | item shop.Cart |      |
     SELECT key FROM a JOIN b ON a.x = ARRAY[1, 2], (c, d) LIMIT ?, ?         | a b c d        |      |
     SELECT 1. FROM a USE INDEX FOR ORDER BY (i), b STRAIGHT_JOIN c           | a b c          |      |
-    SELECT extract(year FROM a.day), 'from b' FROM a /* , c */ FOR UPDATE    | a              |      |
+    SELECT extract(year FROM a.day), 'from b' FROM a /* , c */ FOR UPDATE    | a              |      | extract()
     SELECT * FROM (VALUES (1), (?)) v, LATERAL price(1), a WHERE x IN (TABLE b) | a b         |      | price()
     INSERT IGNORE INTO `order` (a) VALUES (?), (now()) ON DUPLICATE KEY UPDATE a = 1, b = 2 | order | order |
     INSERT INTO a(x) SELECT tax(x) FROM b ON CONFLICT (x) DO UPDATE SET x = 1 | a b           | a    | tax()
@@ -33,8 +33,13 @@ class SqlNamesTests {
     WITH d AS (DELETE FROM a RETURNING x) INSERT INTO b SELECT x FROM d      | a b d          | a b  |
     MERGE INTO a USING b ON a.x = b.x WHEN MATCHED THEN DELETE               | a b            | a    |
     UPDATE a SET x = 1; DELETE FROM ONLY b;                                  | a b            | a b  |
+    UPDATE a JOIN b USING (id) SET a.x = 1                                   | a b            | a b  |
+    DELETE FROM a RETURNING id, x                                            | a              | a    |
+    delete a1_0 from a a1_0 where a1_0.x like ? escape '!'                   | a              | a    |
+    select a1_0.x from a a1_0 where a1_0.id=? for no key update of a1_0      | a              |      |
+    insert into a (x) values (?) as tr on duplicate key update x=tr.x,y=tr.y | a              | a    |
     SET search_path = a, b                                                   |                |      |
-    SELECT nextval('a')                                                      |                |      |
+    SELECT nextval('a')                                                      |                |      | nextval()
     """)
     void namesAreFound(String sql, @Nullable String tables, @Nullable String targets, @Nullable String routines) {
         assertThat(SqlNames.of(sql)).contains(new SqlNames(names(tables), names(targets), names(routines)));
@@ -55,6 +60,13 @@ class SqlNamesTests {
             })
     void otherStatementsAreUndetermined(String sql) {
         assertThat(SqlNames.of(sql)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE a SET x = 1", "SELECT x FROM a"})
+    void mariaDbSettingsDoNotHideTheStatement(String sql) {
+        SqlNames.of("SET STATEMENT max_statement_time = 1 FOR " + sql)
+                .ifPresent(names -> assertThat(names.tables()).contains("a"));
     }
 
     @Test

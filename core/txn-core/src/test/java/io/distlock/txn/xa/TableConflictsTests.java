@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ class TableConflictsTests {
     CREATE TABLE line (id INT REFERENCES cart ON DELETE CASCADE); CREATE VIEW carts AS SELECT * FROM cart;
     CREATE ALIAS root FOR 'java.lang.Math.sqrt'""");
 
-            assertThat(new TableConflicts()
+            assertThat(new TableConflicts(List::of)
                             .find(connection, sql, Optional.of(Set.of("cart")))
                             .orElse("none"))
                     .contains(conflict);

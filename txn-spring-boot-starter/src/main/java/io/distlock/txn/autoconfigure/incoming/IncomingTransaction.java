@@ -82,7 +82,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
         rollbackCause().ifPresent(this::logRollback);
-        Stream.concat(rollbackCause().stream(), failure.stream()).forEach(cause -> Rejections.record(this, cause));
+        Stream.concat(failure.stream(), rollbackCause().stream()).forEach(cause -> Rejections.record(this, cause));
         return new IncomingBranches.Done(vote, branch.writesHeader(), failure);
     }
 

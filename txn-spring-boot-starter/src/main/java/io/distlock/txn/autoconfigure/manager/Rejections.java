@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.manager;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.remote.RemoteCallException;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 public final class Rejections {
 
     private static final int CAUSES_MAX = 20;
+    private static final String MISSING_PARENT = "23503";
     private static final List<String> OWN_CODE = List.of("io.distlock.txn.", "io.distlock.spring.");
 
     /** These only record that the application has failed. */
@@ -27,7 +29,7 @@ public final class Rejections {
 
     private Rejections() {}
 
-    /** Keeps the reason for the vote, if distlock raised the root cause of the failure and no reason is known yet. */
+    /** Keeps the reason for the vote, if distlock raised the root cause of the failure . */
     public static void record(AdoptingTransaction call, Throwable failure) {
         Throwable root = failure;
         for (int depth = 0; depth < CAUSES_MAX && root.getCause() != null; depth++) {
@@ -36,9 +38,15 @@ public final class Rejections {
         StackTraceElement[] stack = root.getStackTrace();
         String origin = stack.length == 0 ? "" : stack[0].getClassName();
         if (OWN_CODE.stream().anyMatch(origin::startsWith)
-                && BOOKKEEPING.stream().noneMatch(origin::endsWith)
-                && call.writes().rejection().isEmpty()) {
+                && BOOKKEEPING.stream().noneMatch(origin::endsWith)) {
             call.writes().rejected(Objects.requireNonNullElse(root.getMessage(), root.toString()));
+        } else if (root instanceof SQLException sql
+                && MISSING_PARENT.equals(sql.getSQLState())
+                && call.writes().sharesDatabase()) {
+            call.writes()
+                    .rejected(
+                            "A statement violated a foreign key. A call cannot see rows that earlier work of its transaction has inserted or deleted."
+                                    + " If it depends on them, combine the calls.");
         }
     }
 

@@ -201,6 +201,9 @@ final class JoinedHandle implements InvocationHandler {
                     "This statement was created before %s first wrote to its database. Create it again".formatted(work),
                     "25000");
         }
+        if (statement.isUpdatable()) {
+            branch.writes().addUndetermined();
+        }
         boolean writes = effect == SqlEffect.WRITE || !text.writtenTables().isEmpty();
         if (writes && autoCommit) {
             work.context().beforeAutoCommittedWrite(text.readTables());

@@ -92,6 +92,10 @@ final class JoinedStatement implements InvocationHandler {
         return connection.connection();
     }
 
+    boolean isUpdatable() {
+        return SqlEffect.isUpdatable(creation.method, creation.arguments);
+    }
+
     boolean isOn(@Nullable BorrowedConnection other) {
         return connection.equals(other);
     }

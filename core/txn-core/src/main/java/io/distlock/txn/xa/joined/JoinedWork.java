@@ -229,9 +229,7 @@ public final class JoinedWork {
     /** Reports a statement that would miss the writes of another call. */
     void checkUse(JoinedPool pool, Connection connection, String sql) {
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().checkUse(pool.database(), write -> conflicts
-                    .computeIfAbsent(pool, any -> new TableConflicts())
-                    .find(connection, sql, write.names()));
+            conflictsOf(pool).check(adopting.writes(), pool.database(), connection, sql);
         }
     }
 
@@ -245,9 +243,16 @@ public final class JoinedWork {
         JoinedBranch branch = JoinedBranch.begin(this, pool, connection, isolation);
         branches.put(pool, branch);
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().track(pool.database(), branch::hasWork, branch.writes()::names);
+            TableConflicts tables = conflictsOf(pool);
+            adopting.writes().track(pool.database(), branch::hasWork, () -> branch.writes()
+                    .names()
+                    .map(tables::withReads));
         }
         return branch;
+    }
+
+    private TableConflicts conflictsOf(JoinedPool pool) {
+        return conflicts.computeIfAbsent(pool, JoinedPool::newTableConflicts);
     }
 
     @Override
