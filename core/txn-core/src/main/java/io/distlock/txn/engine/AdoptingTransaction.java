@@ -40,7 +40,7 @@ public interface AdoptingTransaction extends Transaction {
     /**
      * The service has answered: its branches take the place of the one by which it was called. A vote to roll back dooms the
      * transaction, as does a branch that this process cannot reach. Too late, or after {@link #failed}, the branches are told to roll
-     * back.
+     * back. A call that only read is forgotten and its number is reused, so nothing more may be reported about it.
      *
      * @param called the branch of the call
      * @param votes what the service did, below that branch

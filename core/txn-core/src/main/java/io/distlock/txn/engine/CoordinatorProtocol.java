@@ -14,6 +14,7 @@ import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Resolution;
 import io.distlock.txn.spi.Vote;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class CoordinatorProtocol {
     private final boolean rollbackOnBranchFailure;
     private final int rollbackAttemptsMax;
     private final Map<BranchId, Branch> branches = new LinkedHashMap<>();
+    private final Set<String> readServices = new HashSet<>();
     private final List<Heuristic> heuristics = new ArrayList<>();
 
     private TransactionState state = TransactionState.ACTIVE;
@@ -190,6 +192,16 @@ final class CoordinatorProtocol {
     /** The branch voted with its work. Too late, it is told to roll back. */
     List<Action> prepared(BranchId branch) {
         return isOpenForVotes() ? voted(branch, Vote.PREPARED) : lateVote(branch(branch));
+    }
+
+    /** Forgets a call that only read, so that its number can be reused. Returns false if the response is late. */
+    boolean endReadOnlyCall(BranchId call) {
+        if (state != TransactionState.ACTIVE || branch(call).progress != Progress.OPEN) {
+            return false;
+        }
+        branches.remove(call);
+        readServices.add(call.participant());
+        return true;
     }
 
     /** A service answered a call: what it opened takes the place of the branch that it was called by. */
@@ -679,6 +691,9 @@ final class CoordinatorProtocol {
 
     /** A response lists all services that its call left prepared; a call without one may have reached any. */
     boolean isFirstToReach(BranchId call, Predicate<String> isService) {
+        if (readServices.contains(call.participant())) {
+            return false; // a duplicate delivery of that call may have written
+        }
         return branches.values().stream()
                 .filter(other -> !other.id.equals(call) && isService.test(other.id.participant()))
                 .allMatch(other -> !other.id.participant().equals(call.participant())

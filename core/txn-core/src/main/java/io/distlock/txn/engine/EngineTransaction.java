@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final long begunNanos;
     private final Instant since;
     private final DatabaseWrites writes = new DatabaseWrites(this);
-    private final AtomicInteger branches = new AtomicInteger();
+    private final BranchCounter numbers = new BranchCounter(); // guarded by the protocol
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
     private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
@@ -57,6 +57,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private volatile boolean spansServices;
     private volatile boolean mayReturn;
     private volatile Executor localThread = Runnable::run;
+    private int adopted; // guarded by the protocol
     private @Nullable LocalBranch local; // guarded by the protocol
 
     EngineTransaction(
@@ -109,13 +110,13 @@ final class EngineTransaction implements AdoptingTransaction {
     @Override
     public BranchId enlist(String participant) {
         return enlist(
-                participant, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
+                participant, numbers::next, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
     }
 
     @Override
     public BranchId enlistCall(String participant) {
         spansServices = true;
-        return enlist(participant, protocol::enlistCall);
+        return enlist(participant, numbers::nextForCall, protocol::enlistCall);
     }
 
     @Override
@@ -135,27 +136,29 @@ final class EngineTransaction implements AdoptingTransaction {
         }
     }
 
-    private BranchId enlist(String participant, Consumer<BranchId> event) {
+    private BranchId enlist(String participant, IntSupplier number, Consumer<BranchId> event) {
         if (!setup.calls().participants().contains(participant)) {
             throw new IllegalArgumentException("Transaction '%s' knows no participant '%s', only %s"
                     .formatted(options.name(), participant, setup.calls().participants()));
         }
-        BranchId branch = new BranchId(id, Integer.toString(newBranch()), participant);
         synchronized (protocol) {
+            requireRoom();
             requireAlive();
+            BranchId branch = new BranchId(id, Integer.toString(number.getAsInt()), participant);
             requireSafe(local, List.of(branch));
             event.accept(branch);
+            return branch;
         }
-        return branch;
     }
 
     /** See {@link LocalBranch}. */
     void enlist(LocalBranch branch) {
-        newBranch();
         synchronized (protocol) {
+            requireRoom();
             requireAlive();
             requireSafe(branch, protocol.branches());
             protocol.enlistLocal();
+            numbers.next();
             local = branch;
         }
     }
@@ -167,10 +170,18 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public void answered(BranchId called, List<VotedBranch> votes) {
-        if (branches.addAndGet(VotedBranch.addedBy(votes)) > DecisionRecord.BRANCHES_MAX) {
-            setRollbackOnly(tooManyBranches());
-        }
-        on(() -> protocol.answered(called, votes, setup.calls().participants()));
+        on(() -> {
+            if (VotedBranch.areReadOnly(votes) && protocol.endReadOnlyCall(called)) {
+                numbers.release(called);
+                return List.of();
+            }
+            numbers.keep(called);
+            adopted += VotedBranch.addedBy(votes);
+            if (numbers.count() + adopted > DecisionRecord.BRANCHES_MAX) {
+                protocol.setRollbackOnly(tooManyBranches());
+            }
+            return protocol.answered(called, votes, setup.calls().participants());
+        });
     }
 
     @Override
@@ -184,6 +195,7 @@ final class EngineTransaction implements AdoptingTransaction {
     public void failed(BranchId branch, Throwable cause) {
         synchronized (protocol) {
             protocol.failed(branch, cause);
+            numbers.keep(branch);
         }
     }
 
@@ -191,6 +203,7 @@ final class EngineTransaction implements AdoptingTransaction {
     public void discarded(BranchId call, Throwable cause) {
         synchronized (protocol) {
             protocol.discarded(call, cause);
+            numbers.keep(call);
         }
     }
 
@@ -467,18 +480,14 @@ final class EngineTransaction implements AdoptingTransaction {
 
     // -- helpers
 
-    private int newBranch() {
-        int number = branches.incrementAndGet();
-        if (number > DecisionRecord.BRANCHES_MAX) {
+    private void requireRoom() {
+        if (numbers.count() + adopted >= DecisionRecord.BRANCHES_MAX) {
             throw tooManyBranches();
         }
-        return number;
     }
 
     private IllegalStateException tooManyBranches() {
-        return new IllegalStateException(
-                "Transaction '%s' (%s) has %d branches already, which is the limit. Each @Try call and each remote call is a branch: pass a list to one call instead of calling once per item"
-                        .formatted(options.name(), id, DecisionRecord.BRANCHES_MAX));
+        return BranchCounter.limitReached("Transaction '%s' (%s)".formatted(options.name(), id));
     }
 
     private void requireAlive() {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubordinateTransaction implements AdoptingTransaction {
 
+    private static final int NUMBER_LENGTH_MAX = 32;
+
     private final BranchId branch;
     private final BranchId listed;
     private final Optional<BranchId> storeCheck;
@@ -42,8 +45,9 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
     private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
+    private final BranchCounter numbers = new BranchCounter();
 
-    private int numbers;
+    private boolean touched;
     private int adopted;
     private boolean finishing;
     private boolean voted;
@@ -129,10 +133,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     @Override
     public synchronized BranchId enlist(String participant) {
-        return enlistBelow(listed, participant);
+        return enlistBelow(listed, participant, numbers::next);
     }
 
-    private BranchId enlistBelow(BranchId parent, String participant) {
+    private BranchId enlistBelow(BranchId parent, String participant, IntSupplier number) {
         if (!calls.participants().contains(participant)) {
             throw new IllegalArgumentException(
                     "This process has no participant '%s', only %s".formatted(participant, calls.participants()));
@@ -141,10 +145,17 @@ public final class SubordinateTransaction implements AdoptingTransaction {
             throw new IllegalStateException("Branch %s is finished: its work came too late".formatted(branch));
         }
         requireAlive();
-        if (numbers == DecisionRecord.BRANCHES_MAX) {
+        if (numbers.count() == DecisionRecord.BRANCHES_MAX) {
             throw tooManyBranches();
         }
-        BranchId next = new BranchId(id(), parent.branch() + "." + ++numbers, participant);
+        String below = parent.branch() + "." + number.getAsInt();
+        if (below.length() > NUMBER_LENGTH_MAX) {
+            throw new IllegalStateException(
+                    "Branch %s has no room for the number %s: make fewer calls in parallel with work that writes"
+                            .formatted(branch, below));
+        }
+        BranchId next = new BranchId(id(), below, participant);
+        touched = true;
         branches.put(next, Progress.OPEN);
         return next;
     }
@@ -152,7 +163,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     @Override
     public synchronized BranchId enlistCall(String participant) {
         // Directly below the delivery, because the length of a number limits the depth of calls.
-        BranchId call = enlistBelow(branch, participant);
+        BranchId call = enlistBelow(branch, participant, numbers::nextForCall);
         unanswered.add(call);
         return call;
     }
@@ -194,7 +205,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     /** Whether no branch was ever enlisted. */
     public synchronized boolean isUntouched() {
-        return branches.isEmpty();
+        return !touched;
     }
 
     @Override
@@ -215,6 +226,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     public synchronized void failed(BranchId of, Throwable why) {
         if (progress(of) == Progress.OPEN) {
             branches.put(of, Progress.FAILED);
+            numbers.keep(of);
         }
         setRollbackOnly(why);
     }
@@ -230,6 +242,13 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         List<BranchId> late = new ArrayList<>();
         synchronized (this) {
             boolean inTime = progress(called) == Progress.OPEN && !voted && !undone;
+            if (inTime && !finishing && VotedBranch.areReadOnly(votes)) {
+                branches.remove(called);
+                unanswered.remove(called);
+                numbers.release(called);
+                return;
+            }
+            numbers.keep(called);
             for (VotedBranch opened : votes) {
                 Progress progress = opened.vote() == Vote.PREPARED ? Progress.PREPARED : Progress.ENDED;
                 boolean isNew = branches.putIfAbsent(opened.branch(), progress) == null;
@@ -245,7 +264,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
                 branches.put(called, Progress.ENDED);
             }
             adopted += VotedBranch.addedBy(votes);
-            if (numbers + adopted > DecisionRecord.BRANCHES_MAX - 1) {
+            if (numbers.count() + adopted > DecisionRecord.BRANCHES_MAX - 1) {
                 setRollbackOnly(tooManyBranches());
             }
         }
@@ -396,9 +415,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     private IllegalStateException tooManyBranches() {
-        return new IllegalStateException(
-                "Branch %s has %d branches already, which is the limit. Each @Try call and each remote call is a branch: pass a list to one call instead of calling once per item"
-                        .formatted(branch, DecisionRecord.BRANCHES_MAX));
+        return BranchCounter.limitReached("Branch " + branch);
     }
 
     private void requireAlive() {

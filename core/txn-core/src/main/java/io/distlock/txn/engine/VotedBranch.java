@@ -7,6 +7,11 @@ import java.util.List;
 /** A branch that another service has opened, and its vote. */
 public record VotedBranch(BranchId branch, Vote vote) {
 
+    /** Whether a response says that neither the called service nor any service after it has changed anything. */
+    public static boolean areReadOnly(List<VotedBranch> votes) {
+        return votes.stream().allMatch(voted -> voted.vote() == Vote.READ_ONLY);
+    }
+
     /** Returns how many branches the response to a call adds to the decision, besides the one that the call has reserved and store checks. */
     static int addedBy(List<VotedBranch> votes) {
         long prepared = votes.stream()

@@ -3,6 +3,7 @@ package io.distlock.txn.remote;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
+import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
 import java.util.List;
 import java.util.Optional;
@@ -89,10 +90,15 @@ public final class RemoteBranch {
                 .finish()
                 .thenCompose(votes -> voteCheck.confirm(transaction, votes))
                 .thenApply(votes -> {
-                    incomingCalls.end(
-                            transaction,
-                            nanoTime.getAsLong() + transaction.remaining().toNanos(),
-                            votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
+                    if (VotedBranch.areReadOnly(votes)) {
+                        // No command follows, and a transaction can make any number of these calls.
+                        incomingCalls.end(transaction);
+                    } else {
+                        incomingCalls.end(
+                                transaction,
+                                nanoTime.getAsLong() + transaction.remaining().toNanos(),
+                                votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
+                    }
                     return new CallAnswer(context.nonce(), votes).write(keys);
                 });
     }
