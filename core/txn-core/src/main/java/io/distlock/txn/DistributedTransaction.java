@@ -21,7 +21,8 @@ import java.lang.annotation.Target;
  *
  * <p>May stand on a class, for all of its public methods, and on another annotation. Calls have to come from outside of the bean. The
  * method returns when every branch has acknowledged the outcome, or could not be reached for a while; its work must have ended when it
- * returns, so futures and publishers are refused. {@code ${...}} is resolved in every text.
+ * returns, so futures and publishers are rejected, except that an {@code @Async} method may return a completed future.
+ * {@code ${...}} is resolved in every text.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

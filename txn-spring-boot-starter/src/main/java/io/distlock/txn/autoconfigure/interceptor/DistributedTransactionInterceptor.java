@@ -7,11 +7,17 @@ import java.io.Serial;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
@@ -82,7 +88,11 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
             return super.invokeWithinTransaction(method, targetClass, () -> {
                 TransactionInfo info = currentTransactionInfo();
                 try {
-                    return invocation.proceedWithInvocation();
+                    Object result = invocation.proceedWithInvocation();
+                    if (info != null && result instanceof Future<?> future && declaresFuture(method, targetClass)) {
+                        checkFuture(info, future);
+                    }
+                    return result;
                 } catch (Throwable failure) {
                     if (info != null) {
                         failed.set(new Failure(info, failure));
@@ -97,6 +107,41 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
                 warnIfCommitted(failure.info(), thrown);
             }
             throw thrown;
+        }
+    }
+
+    private static boolean declaresFuture(Method method, @Nullable Class<?> targetClass) {
+        return MethodRules.returnsFuture(AopUtils.getMostSpecificMethod(method, targetClass));
+    }
+
+    /**
+     * Rolls back unless the future has a result, or a failure that {@code noRollbackFor} names. A checked exception rolls back too: the
+     * method does not declare it as an outcome, and its caller may never read the future.
+     */
+    private void checkFuture(TransactionInfo info, Future<?> future) throws InterruptedException {
+        if (!(info.getTransactionStatus() instanceof DefaultTransactionStatus status) || !status.hasTransaction()) {
+            return;
+        }
+        if (!future.isDone()) {
+            status.setRollbackOnly();
+            throw new IllegalTransactionStateException(
+                    ("%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not"
+                                    + " undone. Do the work in the method, and return CompletableFuture.completedFuture(result)")
+                            .formatted(info.getJoinpointIdentification()));
+        }
+        try {
+            future.get();
+        } catch (CancellationException | InterruptedException e) {
+            status.setRollbackOnly();
+            throw e;
+        } catch (ExecutionException e) {
+            Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
+            recordFailure(info, failure);
+            // Spring applies the rules that match to the returned future.
+            if (info.getTransactionAttribute() instanceof DistributedTransactionAttribute attribute
+                    && attribute.getRollbackRules().stream().allMatch(rule -> rule.getDepth(failure) < 0)) {
+                status.setRollbackOnly();
+            }
         }
     }
 

@@ -5,12 +5,15 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
 /** Checks that a method can be intercepted and has finished its work when it returns. */
@@ -49,10 +52,23 @@ final class MethodRules {
         if (isLater(method.getReturnType()) && method.getReturnType().getName().equals(KotlinResults.FLOW)) {
             throw boundToThread(method, "it returns a Flow");
         }
+        if (returnsFuture(method) && isAsync(method, targetClass)) {
+            return; // the interceptor checks that the future is complete
+        }
         if (isLater(method.getReturnType())) {
             throw goesOnAfterReturn(
                     method, "it returns " + method.getReturnType().getName());
         }
+    }
+
+    /** The types that {@code @Async} can return. */
+    static boolean returnsFuture(Method method) {
+        return method.getReturnType() == Future.class || method.getReturnType() == CompletableFuture.class;
+    }
+
+    private static boolean isAsync(Method method, Class<?> targetClass) {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(targetClass, Async.class);
     }
 
     static DistributedTransactionConfigurationException neverIntercepted(Method method, String what, String action) {
@@ -66,7 +82,7 @@ final class MethodRules {
         return new DistributedTransactionConfigurationException(
                 method,
                 what + ", so its work would continue after the transaction has ended",
-                "Return the result itself; call the method from an asynchronous one if need be.");
+                "Return the result itself, or add @Async and return a completed CompletableFuture.");
     }
 
     private static DistributedTransactionConfigurationException boundToThread(Method method, String what) {
