@@ -31,7 +31,7 @@ final class MySqlXa {
         if (isOn(connection, "wsrep_on")) {
             throw new TransactionConfigurationException(
                     "'%s' is a node of a Galera cluster, which does not support XA transactions".formatted(bean),
-                    "Make its work a TCC participant, or keep the decision log in it, and it alone, so that nothing has to be"
+                    "Make its work a TCC participant. If no other service calls this one, you can instead keep the decision log in it, so that nothing has to be"
                             + " prepared there: distlock.txn.log.type=jdbc and distlock.txn.log.jdbc.data-source=%s."
                                     .formatted(bean));
         }

@@ -23,16 +23,16 @@ final class PreparedTransactions {
     private PreparedTransactions() {}
 
     /** Asks PostgreSQL, which cannot unless it is told to, and MySQL, of which some cannot. */
-    static void require(XaResourceBean resource, StrictMode strict) throws Exception {
+    static void require(XaResourceBean resource, StrictMode strict, boolean acceptsCalls) throws Exception {
         try (XaSource.Session session = resource.source().open()) {
             if (session instanceof XaSource.JdbcSession jdbc) {
-                require(resource.bean(), jdbc.connection());
+                require(resource.bean(), jdbc.connection(), acceptsCalls);
                 MySqlXa.reportReplay(resource.bean(), jdbc.connection(), strict);
             }
         }
     }
 
-    private static void require(String bean, Connection connection) throws SQLException {
+    private static void require(String bean, Connection connection, boolean acceptsCalls) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         if (MySqlXa.isOne(product)) {
             MySqlXa.require(bean, connection);
@@ -49,13 +49,16 @@ final class PreparedTransactions {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("show max_prepared_transactions")) {
             if (row.next() && row.getInt(1) == 0) {
+                // A called service prepares wherever its log is.
+                String alternative = acceptsCalls
+                        ? ""
+                        : " Alternatively, keep the decision log in this database, which then prepares nothing:"
+                                + " distlock.txn.log.type=jdbc and distlock.txn.log.jdbc.data-source=%s.".formatted(bean);
                 throw new TransactionConfigurationException(
                         "PostgreSQL behind '%s' cannot prepare transactions: max_prepared_transactions is 0"
                                 .formatted(bean),
                         "Set max_prepared_transactions in postgresql.conf to at least its max_connections, and restart the server."
-                                + " With the decision log in this database, and it alone, nothing has to be prepared in it:"
-                                + " distlock.txn.log.type=jdbc and distlock.txn.log.jdbc.data-source=%s."
-                                        .formatted(bean));
+                                + alternative);
             }
         }
         warnOfOthers(bean, connection);

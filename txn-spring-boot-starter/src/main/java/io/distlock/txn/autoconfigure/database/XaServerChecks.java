@@ -61,7 +61,7 @@ public final class XaServerChecks implements SmartLifecycle {
     private void check(XaResourceBean resource, DecisionLog decisions) {
         try {
             if (!carriesDecisions.test(resource.bean(), decisions)) {
-                PreparedTransactions.require(resource, strict);
+                PreparedTransactions.require(resource, strict, acceptsCalls);
             } else if (acceptsCalls) {
                 checkForIncomingCalls(resource);
             }
@@ -88,7 +88,7 @@ public final class XaServerChecks implements SmartLifecycle {
     /** Transactions that begin here need no prepare in the database of the log, but incoming calls do. */
     private void checkForIncomingCalls(XaResourceBean resource) throws Exception {
         try {
-            PreparedTransactions.require(resource, strict);
+            PreparedTransactions.require(resource, strict, acceptsCalls);
         } catch (TransactionConfigurationException e) {
             strict.report(
                     LogFactory.getLog(XaServerChecks.class),

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.xa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.PostgresServer;
+import io.distlock.spring.ConfigurationException;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
@@ -59,6 +60,17 @@ class XaPostgresChecksIT {
                     assertThat(failure).hasMessageContaining("max_prepared_transactions is 0");
                     assertThat(failure.action()).contains("postgresql.conf");
                 }));
+    }
+
+    @Test
+    void calledServiceIsNotAdvisedToMoveItsLog() {
+        runner.withPropertyValues("distlock.txn.log.type=jdbc", "distlock.txn.http.enabled=true", "distlock.strict=true")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOfSatisfying(ConfigurationException.class, failure -> assertThat(failure.action())
+                                .contains("max_prepared_transactions", "restart")
+                                .doesNotContain("decision log")));
     }
 
     @Test
