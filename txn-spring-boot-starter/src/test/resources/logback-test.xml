@@ -13,6 +13,7 @@
   <logger name="io.distlock.txn" level="OFF"/>
   <logger name="io.distlock.txn.autoconfigure.http.servlet.JettyThreadsWarning" level="WARN"/>
   <logger name="org.springframework.context" level="ERROR"/>
+  <logger name="io.distlock.txn.autoconfigure.joined.WrapperCheck" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

@@ -1,8 +1,11 @@
 package io.distlock.jdbc;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the driver's connection behind a pool and its filters. */
@@ -16,6 +19,13 @@ public final class DriverConnection {
             .flatMap(DriverConnection::load)
             .toList();
 
+    /** The package of each driver, by the name in its metadata. */
+    private static final Map<String, String> PACKAGES = Map.of(
+            "PostgreSQL JDBC Driver", "org.postgresql.",
+            "MySQL Connector/J", "com.mysql.",
+            "MariaDB Connector/J", "org.mariadb.",
+            "H2 JDBC Driver", "org.h2.");
+
     private DriverConnection() {}
 
     /** For an unknown driver, returns what the pool unwraps to. */
@@ -26,6 +36,17 @@ public final class DriverConnection {
             }
         }
         return pooled.isWrapperFor(Connection.class) ? pooled.unwrap(Connection.class) : pooled;
+    }
+
+    /** Returns the class name of a wrapper that reports the metadata of a known driver, but does not unwrap to its connection. */
+    public static Optional<String> hiddenBy(Connection pooled) throws SQLException {
+        Connection innermost = of(pooled);
+        String expected = PACKAGES.get(String.valueOf(pooled.getMetaData().getDriverName()));
+        if (expected == null || DRIVERS.stream().anyMatch(driver -> driver.isInstance(innermost))) {
+            return Optional.empty();
+        }
+        Object wrapper = Proxy.isProxyClass(innermost.getClass()) ? Proxy.getInvocationHandler(innermost) : innermost;
+        return Optional.of(wrapper.getClass().getName()).filter(name -> !name.startsWith(expected));
     }
 
     private static Stream<Class<?>> load(String name) {

@@ -71,6 +71,14 @@ public record SqlScript(List<String> statements) {
                     createIndexUnlessBusy(connection, statement);
                 }
             }
+        } catch (RuntimeException e) {
+            // Drivers throw SQLException, but the SQL parser of a wrapper may not.
+            String wrapper = DriverConnection.hiddenBy(connection).orElseThrow(() -> e);
+            throw new SQLException(
+                    ("The wrapper %s cannot run distlock's DDL. Keep distlock's tables in a DataSource that connects directly to one"
+                                    + " database; for the decision log, set distlock.txn.log.jdbc.url")
+                            .formatted(wrapper),
+                    e);
         } finally {
             connection.setAutoCommit(autoCommit);
         }

@@ -32,11 +32,12 @@ public record PlainSession(
                     case "H2" -> new H2XaResource(physical);
                     default ->
                         throw new SQLFeatureNotSupportedException(
-                                "%s with the driver %s %s cannot join a distributed transaction on an ordinary connection"
+                                "%s with the driver %s %s cannot join a distributed transaction on an ordinary connection (%s)"
                                         .formatted(
                                                 database.getDatabaseProductName(),
                                                 database.getDriverName(),
-                                                database.getDriverVersion()));
+                                                database.getDriverVersion(),
+                                                physical.getClass().getName()));
                 };
         return new PlainSession(physical, resource, work, false, resource instanceof DetachingXaResource);
     }

@@ -260,6 +260,9 @@ final class JoinedDataSources
         for (String name : beans().getSingletonNames()) {
             useProxy(beans().getSingleton(name));
         }
+        if (properties.obtain().startupChecks()) {
+            databases.forEach(WrapperCheck::run); // before the engines start and create tables
+        }
     }
 
     /** A template with a raw reference to a pool would join only inside local transactions. */

@@ -1,0 +1,175 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+@Tag("database")
+@ExtendWith(OutputCaptureExtension.class)
+class WrapperCheckIT {
+
+    private static final String NAMED = "'shards' uses the unsupported wrapper " + Wrapper.class.getName();
+
+    private static DatabaseServer server;
+
+    @BeforeAll
+    static void start() {
+        server = DatabaseServer.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void wrapperIsNamedBeforeTheLogIsCreated(boolean pooled, CapturedOutput output) {
+        DataSource wrapper = new Wrapped(Kind.PARSING);
+
+        runner(pooled ? pool(wrapper) : wrapper)
+                .withPropertyValues("distlock.txn.log.type=jdbc")
+                .run(context -> assertNamedBeforeDdl(context, output));
+    }
+
+    @Test
+    void wrapperIsNamedBeforeTheBranchTableIsCreated(CapturedOutput output) {
+        runner(new Wrapped(Kind.PARSING))
+                .withUserConfiguration(Manager.class, Stock.class)
+                .run(context -> assertNamedBeforeDdl(context, output));
+    }
+
+    @Test
+    void wrapperOfOneSessionIsRejectedOnlyOnPostgres(CapturedOutput output) {
+        runner(new Wrapped(Kind.OPAQUE)).run(context -> {
+            assertThat(context.getStartupFailure() != null).isEqualTo(DatabaseServer.isPostgres());
+            assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
+        });
+    }
+
+    @Test
+    void wrapperThatUnwrapsIsAccepted(CapturedOutput output) {
+        runner(pool(new Wrapped(Kind.TRANSPARENT))).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).doesNotContain(NAMED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xa.non-xa-data-sources=shards", "local.enabled=false", "xa.startup-checks=false"})
+    void wrapperThatIsExemptIsAccepted(String property, CapturedOutput output) {
+        runner(new Wrapped(Kind.OPAQUE))
+                .withPropertyValues("distlock.txn." + property)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).doesNotContain(NAMED);
+    }
+
+    private static void assertNamedBeforeDdl(AssertableApplicationContext context, CapturedOutput output) {
+        assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
+        assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(DatabaseServer.isPostgres() ? NAMED : "Wrapper cannot run distlock's DDL");
+    }
+
+    private static ApplicationContextRunner runner(DataSource shards) {
+        return JoinedApplication.runner()
+                .withPropertyValues("distlock.initialize-schema=always")
+                .withBean("shards", DataSource.class, () -> shards);
+    }
+
+    private static DataSource pool(DataSource target) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(target);
+        pool.setMaximumPoolSize(2);
+        return pool;
+    }
+
+    static class Manager {
+
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource shards) {
+            return new JdbcTransactionManager(shards);
+        }
+    }
+
+    @TccParticipant("stock")
+    public static class Stock {
+
+        @Try(compensating = true)
+        public void take(String sku) {}
+
+        @Cancel
+        public void restore(String sku) {}
+    }
+
+    enum Kind {
+        TRANSPARENT,
+        OPAQUE,
+        /** Opaque, with a parser that fails as that of ShardingSphere does. */
+        PARSING
+    }
+
+    static class Wrapped extends AbstractDataSource {
+
+        private final Kind kind;
+
+        Wrapped(Kind kind) {
+            this.kind = kind;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return (Connection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    new Wrapper(server.dataSource().getConnection(), kind));
+        }
+
+        @Override
+        public Connection getConnection(String username, String password) throws SQLException {
+            return getConnection();
+        }
+
+        @Override
+        public void setLoginTimeout(int seconds) {}
+    }
+
+    private record Wrapper(Connection target, Kind kind) implements InvocationHandler {
+
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            if (kind != Kind.TRANSPARENT && method.getName().equals("isWrapperFor")) {
+                return false;
+            }
+            if (kind == Kind.PARSING && method.getName().equals("createStatement")) {
+                throw new NullPointerException("parser");
+            }
+            return AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+        }
+    }
+}
