@@ -32,10 +32,13 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
     <dependency>
-      <!-- brings Lettuce; connections are opened on first use. Here and not through the starter of Redis: Redisson's starter leaves Lettuce
-        out, and Maven takes the nearest of the two -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-redis</artifactId>
+    </dependency>
+    <dependency>
+      <!-- declared directly, because Redisson's starter excludes it from Spring Boot's, and Maven keeps only one path to that starter -->
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>

@@ -33,9 +33,13 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
     <dependency>
-      <!-- brings Lettuce; connections are opened on first use -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-redis</artifactId>
+    </dependency>
+    <dependency>
+      <!-- declared directly, because Redisson's starter excludes it from Spring Boot's, and Maven keeps only one path to that starter -->
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
     </dependency>
   </dependencies>
 

@@ -44,7 +44,8 @@ final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrd
                 && !ClassUtils.isPresent(JACKSON_2_21, beans.getBeanClassLoader())) {
             throw new ConfigurationException(
                     "Distributed transactions need jackson-annotations 2.21 or later",
-                    "Upgrade to Spring Boot 3.5.16, or set the build property jackson-bom.version to 2.21.4.");
+                    "Add the dependency com.fasterxml.jackson.core:jackson-annotations:2.21, which leaves the rest of Jackson 2"
+                            + " unchanged; or upgrade to Spring Boot 3.5.16.");
         }
         if (beans.containsBeanDefinition(LOCKS) && lacksLockRegistry(beans)) {
             logger.warn(LockRegistryFailureAnalyzer.PROBLEM + " " + LockRegistryFailureAnalyzer.ACTION);

@@ -44,7 +44,10 @@ class StartupFailureIT {
                         .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader(JsonSerializeAs.class)))
                         .properties(SERVICE)
                         .run("--spring.application.name=shop"))
-                .hasMessageContaining("jackson-annotations 2.21");
+                .hasMessageContaining("jackson-annotations 2.21")
+                .extracting("action")
+                .asString()
+                .contains("com.fasterxml.jackson.core:jackson-annotations:2.21");
     }
 
     @Test

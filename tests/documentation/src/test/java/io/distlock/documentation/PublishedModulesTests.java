@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Maven Central gets, and what it does not get. */
 class PublishedModulesTests {
@@ -50,6 +51,13 @@ class PublishedModulesTests {
         assertThat(Repository.pom(group))
                 .contains(
                         "<maven.deploy.skip>true</maven.deploy.skip>", "<maven.install.skip>true</maven.install.skip>");
+    }
+
+    /** Redisson's starter excludes Lettuce from Spring Boot's Redis starter. */
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock-spring-boot-starter", "starters/distlock-redis-spring-boot-starter"})
+    void redisStarterDeclaresLettuceDirectly(String module) {
+        assertThat(Repository.pom(module)).contains("<artifactId>lettuce-core</artifactId>");
     }
 
     @Test
