@@ -181,7 +181,9 @@ public final class DatabaseWrites {
                         ofCallees.stream())
                 .filter(write -> write.database().equals(location))
                 .toList();
-        sharesDatabase |= !others.isEmpty();
+        if (!others.isEmpty()) {
+            sharesDatabase = true;
+        }
         others.forEach(write -> conflict.apply(write)
                 .ifPresent(reason -> report(
                         current,

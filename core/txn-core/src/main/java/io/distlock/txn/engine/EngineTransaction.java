@@ -110,7 +110,9 @@ final class EngineTransaction implements AdoptingTransaction {
     @Override
     public BranchId enlist(String participant) {
         return enlist(
-                participant, numbers::next, branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
+                participant,
+                numbers::next,
+                branch -> protocol.enlist(branch, setup.calls().isOnePhase(participant)));
     }
 
     @Override

@@ -26,7 +26,9 @@ public record Refusal(Reason reason, String message) {
         OVERLOADED(503, "%d calls are remembered, which is the maximum"),
         DEADLINE_PASSED(409, "The deadline of transaction %s has passed"),
         /** The identity of a branch has no room for calls that go on like this. */
-        TOO_DEEP(400, "Branch %s is too deep: the chain of service calls is too long. The limit is 3 levels, or 2 from the tenth branch of any caller"),
+        TOO_DEEP(
+                400,
+                "Branch %s is too deep: the chain of service calls is too long. The limit is 3 levels, or 2 from the tenth branch of any caller"),
         /** Before its call arrived. */
         ROLLED_BACK(409, "Branch %s/%s has been rolled back already"),
         /** Its branches could never ask this process's log for the decision. */

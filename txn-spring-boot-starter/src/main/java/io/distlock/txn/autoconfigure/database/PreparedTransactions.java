@@ -53,7 +53,8 @@ final class PreparedTransactions {
                 String alternative = acceptsCalls
                         ? ""
                         : " Alternatively, keep the decision log in this database, which then prepares nothing:"
-                                + " distlock.txn.log.type=jdbc and distlock.txn.log.jdbc.data-source=%s.".formatted(bean);
+                                + " distlock.txn.log.type=jdbc and distlock.txn.log.jdbc.data-source=%s."
+                                        .formatted(bean);
                 throw new TransactionConfigurationException(
                         "PostgreSQL behind '%s' cannot prepare transactions: max_prepared_transactions is 0"
                                 .formatted(bean),

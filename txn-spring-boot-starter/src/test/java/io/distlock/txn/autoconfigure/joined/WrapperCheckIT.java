@@ -74,7 +74,8 @@ class WrapperCheckIT {
 
     @Test
     void wrapperThatUnwrapsIsAccepted(CapturedOutput output) {
-        runner(pool(new Wrapped(Kind.TRANSPARENT))).run(context -> assertThat(context).hasNotFailed());
+        runner(pool(new Wrapped(Kind.TRANSPARENT)))
+                .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).doesNotContain(NAMED);
     }

@@ -64,7 +64,8 @@ class XaPostgresChecksIT {
 
     @Test
     void calledServiceIsNotAdvisedToMoveItsLog() {
-        runner.withPropertyValues("distlock.txn.log.type=jdbc", "distlock.txn.http.enabled=true", "distlock.strict=true")
+        runner.withPropertyValues(
+                        "distlock.txn.log.type=jdbc", "distlock.txn.http.enabled=true", "distlock.strict=true")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
