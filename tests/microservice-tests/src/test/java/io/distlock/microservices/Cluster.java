@@ -169,7 +169,7 @@ final class Cluster implements AutoCloseable {
                     .filter(instance ->
                             instance.isRunning() && instance.getEnvironment().containsProperty("local.server.port"))
                     .filter(instance ->
-                            service.equals(instance.getEnvironment().getProperty("spring.application.name")))
+                            service.equalsIgnoreCase(instance.getEnvironment().getProperty("spring.application.name")))
                     .map(instance -> at(service, address(instance).getPort()))
                     .toList();
             return running.isEmpty() || listsDeadInstance

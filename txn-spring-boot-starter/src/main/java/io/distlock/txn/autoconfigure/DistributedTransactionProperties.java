@@ -15,6 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param enabled Whether to enable distributed transactions.
  * @param services Names of the services that take part in transactions; use the same list everywhere. Enables remote calls,
  *     the service log and joined connections, and rejects work that would not be atomic.
+ * @param independentServices Names of the services that are called without the transaction and without a warning, such as ID,
+ *     token and permission services. A rollback does not undo these calls.
  * @param secret Secret of at least 32 bytes that all services share. Prefix Base64 values with base64:.
  * @param timeout Default deadline for the commit decision.
  * @param advisorOrder Order of the advice for annotated methods.
@@ -33,6 +35,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record DistributedTransactionProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue List<String> services,
+        @DefaultValue List<String> independentServices,
         @Nullable String secret,
         @DefaultValue("30s") Duration timeout,
         @DefaultValue("" + DistributedTransactionProperties.DEFAULT_ADVISOR_ORDER) int advisorOrder,
@@ -52,7 +55,8 @@ public record DistributedTransactionProperties(
     private static final Duration SERVICES_LOCK_WAIT = Duration.ofSeconds(5);
 
     public DistributedTransactionProperties {
-        services = ServiceList.names(services);
+        services = ServiceList.names(ServiceList.PROPERTY, services);
+        independentServices = ServiceList.names(ServiceList.INDEPENDENT, independentServices);
         if (!services.isEmpty()) {
             lockWait = Objects.requireNonNullElse(lockWait, SERVICES_LOCK_WAIT);
             log = log.withDefaultScope(LogScope.SERVICE);

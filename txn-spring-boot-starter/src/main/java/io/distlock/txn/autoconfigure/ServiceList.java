@@ -12,6 +12,7 @@ import org.springframework.core.env.Environment;
 public final class ServiceList {
 
     public static final String PROPERTY = "distlock.txn.services";
+    public static final String INDEPENDENT = "distlock.txn.independent-services";
 
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,48}");
 
@@ -41,7 +42,7 @@ public final class ServiceList {
     }
 
     /** Trims and checks the bound names. */
-    static List<String> names(List<String> listed) {
+    static List<String> names(String property, List<String> listed) {
         List<String> names = listed.stream()
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
@@ -50,7 +51,7 @@ public final class ServiceList {
             if (!NAME.matcher(name).matches()) {
                 throw new TransactionConfigurationException(
                         "%s contains '%s', which is not the name of a service"
-                                .formatted(PROPERTY, OutsideText.of(name)),
+                                .formatted(property, OutsideText.of(name)),
                         "Separate the names with ASCII commas, as in: order, stock. A name has up to 48 ASCII letters, digits, dots,"
                                 + " hyphens and underscores.");
             }

@@ -15,6 +15,7 @@ public interface CommandSender {
     /**
      * Passes a command to {@link ServiceBranches#execute} on any instance of the service, and blocks for its result.
      *
+     * @throws UnsupportedOperationException if the service responded that it has no endpoint for commands
      * @throws Exception if there was no response in time; the command may still be executed
      */
     RemoteCalls.Answer send(String service, RemoteCalls.Order command, Duration timeout) throws Exception;

@@ -696,7 +696,7 @@ final class CoordinatorProtocol {
         }
         return branches.values().stream()
                 .filter(other -> !other.id.equals(call) && isService.test(other.id.participant()))
-                .allMatch(other -> !other.id.participant().equals(call.participant())
+                .allMatch(other -> !other.id.participant().equalsIgnoreCase(call.participant())
                         && (other.progress == Progress.PREPARED || other.progress == Progress.ENDED));
     }
 

@@ -50,7 +50,7 @@ public final class ParticipantCalls implements BranchCalls {
 
     private static final Duration PARALLEL_FROM = Duration.ofMillis(2);
 
-    private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>();
+    private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>(ParticipantNames.ORDER);
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
     private final Map<String, BackgroundRollbacks> backgroundRollbacks = new ConcurrentHashMap<>();
     private final Map<String, RemainingRollbacks> remainingRollbacks = new ConcurrentHashMap<>();

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  */
 final class StoreLimits {
 
-    private final Map<String, Store> byParticipant = new HashMap<>();
+    private final Map<String, Store> byParticipant = new TreeMap<>(ParticipantNames.ORDER);
     private final ExecutorService otherThreads;
 
     StoreLimits(

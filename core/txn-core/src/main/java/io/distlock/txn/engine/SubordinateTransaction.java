@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final BranchId listed;
     private final Optional<BranchId> storeCheck;
     private final TransactionOptions options;
+    private volatile Supplier<String> name;
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
     private final long begunNanos;
@@ -93,6 +95,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         this.storeCheck = Optional.of(named).filter(StoreCheck::is);
         this.listed = storeCheck.isPresent() ? branch : named;
         this.options = options;
+        this.name = options::name;
         this.calls = calls;
         this.nanoTime = nanoTime;
         this.begunNanos = nanoTime.getAsLong();
@@ -120,7 +123,17 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     @Override
     public TransactionOptions options() {
-        return options;
+        return new TransactionOptions(
+                name.get(),
+                options.timeout(),
+                options.completion(),
+                options.rollbackOnBranchFailure(),
+                options.independentCalls());
+    }
+
+    /** Replaces the name in {@link #options()}, which can change while the request is routed. */
+    public void rename(Supplier<String> name) {
+        this.name = name;
     }
 
     @Override

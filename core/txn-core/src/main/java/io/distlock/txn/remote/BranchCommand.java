@@ -86,7 +86,7 @@ record BranchCommand(
         } catch (IllegalArgumentException notAnId) {
             return new Read.Refused(Refusal.of(Reason.UNKNOWN_COMMAND));
         }
-        if (!command.audience().equals(options.service())) {
+        if (!command.audience().equalsIgnoreCase(options.service())) {
             return new Read.Refused(Refusal.of(Reason.OTHER_AUDIENCE, command.audience()));
         }
         return Freshness.of(options)

@@ -53,7 +53,7 @@ final class ContextVerifier {
     }
 
     private Verification verify(CallContext context) {
-        if (!context.audience().equals(options.service())) {
+        if (!context.audience().equalsIgnoreCase(options.service())) {
             return new Verification.Refused(Refusal.of(Reason.OTHER_AUDIENCE, context.audience()));
         }
         Instant now = runtime.wallClock().instant();

@@ -15,9 +15,15 @@ public record Refusal(Reason reason, String message) {
         /** Not of the form, or with values that cannot be. */
         MALFORMED(400, "Header %s is malformed"),
         UNKNOWN_VERSION(400, "Header %s has version %s, this process reads 1"),
-        UNKNOWN_KEY(401, "No key '%s' is known"),
-        BAD_SIGNATURE(401, "The signature with key '%s' is wrong"),
-        OTHER_AUDIENCE(401, "Addressed to service '%s', not to this service"),
+        UNKNOWN_KEY(
+                401,
+                "No key '%s' is known. Give both services the same distlock.txn.secret, or the same distlock.txn.http.keys"),
+        BAD_SIGNATURE(
+                401,
+                "The signature with key '%s' is wrong: the secrets differ. Give both services the same distlock.txn.secret, or the same distlock.txn.http.keys"),
+        OTHER_AUDIENCE(
+                401,
+                "Addressed to service '%s', not to this service. In the caller, correct that name in distlock.txn.services, or its address"),
         EXPIRED(401, "Issued %s ago, which is too long"),
         /** Further in the future than clocks may differ. */
         NOT_YET_VALID(401, "Issued %s in the future: the clocks of the two services differ"),

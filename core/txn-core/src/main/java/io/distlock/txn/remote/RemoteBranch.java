@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 /** The work for one call of another service. Thread-safe. */
 public final class RemoteBranch {
 
+    private static final int NAME_LENGTH_MAX = 128;
+
     private final SubordinateTransaction transaction;
     private final CallContext context;
     private final RemoteKeys keys;
@@ -57,7 +59,7 @@ public final class RemoteBranch {
     }
 
     /**
-     * Starts checking the call against earlier writes of its transaction.
+     * Starts checking the call against earlier writes of its transaction, and names it after its handler.
      *
      * @param writes all values of the header {@link RemoteHeaders#WRITES}
      * @param handler see {@link DatabaseWrites#receive}
@@ -66,7 +68,15 @@ public final class RemoteBranch {
     public boolean checkWrites(DatabaseWrites.Policy policy, List<String> writes, Supplier<String> handler) {
         Optional<DatabaseWrites.Summary> request = WritesHeader.REQUEST.read(keys, context, writes);
         transaction.writes().receive(policy, request, handler);
+        transaction.rename(() -> nameOf(handler.get()));
         return request.isPresent();
+    }
+
+    /** The path cannot replace an unknown handler: warnings are logged once per name, and paths contain IDs. */
+    private static String nameOf(String handler) {
+        return handler.isBlank()
+                ? "incoming call, in a filter or an unnamed handler"
+                : handler.substring(0, Math.min(handler.length(), NAME_LENGTH_MAX));
     }
 
     /** Value of the header {@link RemoteHeaders#WRITES} for the response, after {@link #finish}. */
@@ -86,6 +96,8 @@ public final class RemoteBranch {
      * @return value of the header {@link RemoteHeaders#ANSWER}
      */
     public CompletionStage<String> finish() {
+        String name = transaction.options().name();
+        transaction.rename(() -> name); // the server recycles the request that knows the handler
         return transaction
                 .finish()
                 .thenCompose(votes -> voteCheck.confirm(transaction, votes))

@@ -136,7 +136,8 @@ public final class RemoteBranches {
         String delivery = context.branch() + "." + runtime.delivery();
         Stores stores = Stores.of(calls);
         SubordinateTransaction work = new SubordinateTransaction(
-                new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(options.service())),
+                // The caller expects its own spelling in the vote.
+                new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(context.audience())),
                 withStores(context, delivery, stores),
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,

@@ -3,6 +3,7 @@ package io.distlock.txn.remote;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.engine.ParticipantNames;
 import io.distlock.txn.remote.BranchCommand.Kind;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
@@ -20,7 +21,7 @@ import java.util.List;
  */
 public final class RemoteParticipant implements TransactionParticipant {
 
-    private static final String PREFIX = "http:";
+    private static final String PREFIX = ParticipantNames.SERVICE_PREFIX;
 
     private final String target;
     private final RemoteCalls calls;
@@ -112,7 +113,7 @@ public final class RemoteParticipant implements TransactionParticipant {
     }
 
     private BranchOutcome send(Kind kind, BranchId branch) throws Exception {
-        if (!branch.participant().equals(name())) {
+        if (!branch.participant().equalsIgnoreCase(name())) {
             throw new IllegalArgumentException("Branch " + branch + " is not one of participant '" + name() + "'");
         }
         BranchCommand command = new BranchCommand(

@@ -9,6 +9,8 @@ import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.spi.ForeignLogs.State;
 import io.distlock.txn.spi.Resolution;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Asks the {@link ServiceLogServer} of the service that owns a transaction's log. Thread-safe. */
 public final class ServiceLogClient implements ForeignLogs {
@@ -26,6 +29,8 @@ public final class ServiceLogClient implements ForeignLogs {
 
         CompletionStage<RemoteCalls.Answer> send(String service, RemoteCalls.Order request);
     }
+
+    private static final String UNKNOWN_BRANCH = "/txn/branches/0000000000000000-0000000000000000-1/1.0000000";
 
     private final Map<String, RemoteRuntime> services;
     private final Map<String, String> ownersByPrefix;
@@ -39,7 +44,12 @@ public final class ServiceLogClient implements ForeignLogs {
      */
     public ServiceLogClient(Map<String, RemoteRuntime> services, Requests requests) {
         this.services = Map.copyOf(services);
-        this.ownersByPrefix = ServiceLogIds.byPrefix(services.keySet());
+        this.ownersByPrefix = new ConcurrentHashMap<>(ServiceLogIds.byPrefix(services.keySet()));
+        // A log ID is derived from the owner's own spelling of its name. Probes reveal one in mixed case.
+        for (String service : services.keySet()) {
+            ownersByPrefix.putIfAbsent(ServiceLogIds.prefixOf(service.toLowerCase(Locale.ROOT)), service);
+            ownersByPrefix.putIfAbsent(ServiceLogIds.prefixOf(service.toUpperCase(Locale.ROOT)), service);
+        }
         this.requests = requests;
     }
 
@@ -61,6 +71,16 @@ public final class ServiceLogClient implements ForeignLogs {
     /** Checks that a service and its log are available; completes with the id of the log. */
     public CompletionStage<String> probe(String service) {
         return send(service, "GET", ServiceLogServer.PATH).thenApply(LogAnswer::log);
+    }
+
+    /**
+     * Returns requests without side effects, of which every participant serves at least one. The first is cheaper, but requires a service
+     * log.
+     */
+    public List<RemoteCalls.Order> protocolProbes(String service) {
+        return Stream.of(ServiceLogServer.PATH, UNKNOWN_BRANCH)
+                .map(path -> signed(service, "GET", path, runtimeOf(service).nonce()))
+                .toList();
     }
 
     @Override
@@ -123,16 +143,22 @@ public final class ServiceLogClient implements ForeignLogs {
         RemoteRuntime runtime = runtimeOf(service);
         String nonce = runtime.nonce();
         String line = method + " " + path;
-        String signature = SignedHeader.COMMAND.write(
-                runtime.keys(), "to=" + service + ";at=" + runtime.wallClock().millis() + ";n=" + nonce, line);
-        return requests.send(service, new RemoteCalls.Order(method, path, signature))
-                .thenApply(response -> {
-                    runtime.keys().responded(signature, response.status());
-                    LogAnswer answer = LogAnswer.read(runtime.keys(), response.outcomes(), nonce, line)
-                            .orElseThrow(() -> unverified(service, response.status()));
-                    logsByService.put(service, answer.log());
-                    return answer;
-                });
+        RemoteCalls.Order request = signed(service, method, path, nonce);
+        return requests.send(service, request).thenApply(response -> {
+            runtime.keys().responded(request.command(), response.status());
+            LogAnswer answer = LogAnswer.read(runtime.keys(), response.outcomes(), nonce, line)
+                    .orElseThrow(() -> unverified(service, response.status()));
+            ownersByPrefix.putIfAbsent(ServiceLogIds.prefixIn(answer.log()), service);
+            logsByService.put(service, answer.log());
+            return answer;
+        });
+    }
+
+    private RemoteCalls.Order signed(String service, String method, String path, String nonce) {
+        RemoteRuntime runtime = runtimeOf(service);
+        String fields = "to=" + service + ";at=" + runtime.wallClock().millis() + ";n=" + nonce;
+        return new RemoteCalls.Order(
+                method, path, SignedHeader.COMMAND.write(runtime.keys(), fields, method + " " + path));
     }
 
     private DecisionRecord decision(TransactionId transaction, LogAnswer answer) {
@@ -165,10 +191,10 @@ public final class ServiceLogClient implements ForeignLogs {
                     case 502, 503, 504 ->
                         "The service or its log database is unavailable, or a proxy rejected the size of the response header";
                     case 401 ->
-                        "Check its secret and service name, the clocks of both services, and that distlock.txn.http.targets.%s.url includes its context path"
+                        "It may not run distlock yet. Check its secret and service name, the clocks of both services, and that distlock.txn.http.targets.%s.url includes its context path"
                                 .formatted(service);
                     default ->
-                        "Check its distlock.txn.log.scope, its secret, and that distlock.txn.http.targets.%s.url includes its context path"
+                        "It may not run distlock yet. Check its distlock.txn.log.scope, its secret, and that distlock.txn.http.targets.%s.url includes its context path"
                                 .formatted(service);
                 };
         return new DecisionLogException(

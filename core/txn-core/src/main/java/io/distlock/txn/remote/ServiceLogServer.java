@@ -91,7 +91,7 @@ public final class ServiceLogServer {
             return refused(rejected.refusal());
         }
         Matcher fields = ((SignedHeader.Read.Verified) read).fields();
-        if (!fields.group("to").equals(options.service())) {
+        if (!fields.group("to").equalsIgnoreCase(options.service())) {
             return refused(Refusal.of(Reason.OTHER_AUDIENCE, fields.group("to")));
         }
         return Freshness.of(options)

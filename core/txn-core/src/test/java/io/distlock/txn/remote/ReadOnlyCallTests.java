@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 /** Calls that only read use up neither branches nor the length of branch numbers. */
 class ReadOnlyCallTests {
 
-    private static final Consumer<Transaction> READ = work -> {};
-
     private final Services services = new Services();
     // Not the shared threads, which the initiator's commands can all occupy.
     private final ExecutorService threads = Executors.newFixedThreadPool(2);
@@ -69,7 +67,7 @@ class ReadOnlyCallTests {
         OutgoingCall earlier = open();
         for (int i = 0; i < 200; i++) {
             OutgoingCall later = open();
-            respond(earlier, READ);
+            respond(earlier, ReadOnlyCallTests::readOnly);
             earlier = later;
         }
 
@@ -81,7 +79,7 @@ class ReadOnlyCallTests {
         OutgoingCall lookup = open();
         OutgoingCall write = open();
         respond(write, Services::reserve);
-        respond(lookup, READ);
+        respond(lookup, ReadOnlyCallTests::readOnly);
 
         assertThat(open().branch().isAfter(write.branch())).isTrue();
     }
@@ -90,7 +88,7 @@ class ReadOnlyCallTests {
     void failedLookupRollsBackDespiteALateResponse() {
         OutgoingCall lookup = open();
         lookup.failed(new IllegalStateException("timeout"));
-        respond(lookup, READ);
+        respond(lookup, ReadOnlyCallTests::readOnly);
 
         transaction.rollback();
         Services.await(transaction.completion());
@@ -101,7 +99,7 @@ class ReadOnlyCallTests {
     @Test
     void duplicateOfALookupDoesNotCommitWithTheCallThatReusesItsNumber() {
         OutgoingCall lookup = open();
-        respond(lookup, READ);
+        respond(lookup, ReadOnlyCallTests::readOnly);
         Services.deliver(lookup, services.otherInventory, Services::reserve);
         var duplicate = services.stock.branches.keySet().iterator().next();
         OutgoingCall write = open();
@@ -129,7 +127,9 @@ class ReadOnlyCallTests {
 
     private void lookUp(Transaction caller, int times) {
         for (int i = 0; i < times; i++) {
-            call(caller, READ);
+            call(caller, ReadOnlyCallTests::readOnly);
         }
     }
+
+    private static void readOnly(Transaction work) {}
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.grpc;
 
+import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.transport.OutgoingBranch;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.CallOptions;
@@ -13,10 +14,14 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Makes the unary calls on the channel of one service branches of the current transaction. Thread-safe. */
 record BranchClientInterceptor(String service, ServiceBranches branches) implements ClientInterceptor {
+
+    private static final Set<Status.Code> NO_RESPONSE =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -69,12 +74,15 @@ record BranchClientInterceptor(String service, ServiceBranches branches) impleme
 
         private void report(Status status, Metadata trailers) {
             List<String> votes = GrpcProtocol.values(trailers, GrpcProtocol.VOTE);
-            if (votes.isEmpty() && !status.isOk()) {
+            if (votes.isEmpty() && (status.getCause() != null || NO_RESPONSE.contains(status.getCode()))) {
                 branch.failed(status.asException());
             } else {
                 branch.responded(
                         status.isOk(),
-                        status.getCode().name(),
+                        votes.isEmpty()
+                                ? OutsideText.of(
+                                        String.valueOf(status.asException().getMessage()))
+                                : status.getCode().name(),
                         votes,
                         GrpcProtocol.values(trailers, GrpcProtocol.WRITES));
             }

@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -39,12 +40,29 @@ final class GrpcCommandSender implements CommandSender {
 
     @Override
     public boolean reaches(String service) {
-        return names.contains(service);
+        return channelOf(service).isPresent();
+    }
+
+    private Optional<String> channelOf(String service) {
+        return names.contains(service)
+                ? Optional.of(service)
+                : names.stream().filter(service::equalsIgnoreCase).findFirst();
     }
 
     @Override
     public RemoteCalls.Answer send(String service, RemoteCalls.Order command, Duration timeout) throws Exception {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        try {
+            return send(channelOf(service).orElse(service), command, options);
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                throw new UnsupportedOperationException(e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    private RemoteCalls.Answer send(String service, RemoteCalls.Order command, CallOptions options) throws Exception {
         boolean intercepted = needCredentials.contains(service);
         try {
             return send(service, intercepted, command, options);

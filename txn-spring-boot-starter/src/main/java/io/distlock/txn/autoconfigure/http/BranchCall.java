@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /** A call to another service that is a branch of a transaction. Ends once; what comes later is ignored. Thread-safe. */
 public final class BranchCall implements OutgoingBranch {
 
+    private static final Log logger = LogFactory.getLog(BranchCall.class);
     private static final int OK = 200;
     private static final int REDIRECTION = 300;
     private static final int NOT_MODIFIED = 304;
     private static final int ERROR = 400;
+    private static final int UNAUTHORIZED = 401;
     private static final int SERVER_ERROR = 500;
 
     private final HttpTarget target;
@@ -28,6 +32,7 @@ public final class BranchCall implements OutgoingBranch {
     private final String context;
     private final Request request;
     private final CallGuard.Permit permit;
+    private final ProtocolSupport support;
     private final Consumer<End> onEnd;
     private final AtomicBoolean ended = new AtomicBoolean();
 
@@ -35,13 +40,19 @@ public final class BranchCall implements OutgoingBranch {
     record Request(String description, OutgoingCall call, Optional<String> writes) {}
 
     BranchCall(
-            HttpTarget target, Transaction transaction, Request request, CallGuard.Permit permit, Consumer<End> onEnd) {
+            HttpTarget target,
+            Transaction transaction,
+            Request request,
+            CallGuard.Permit permit,
+            ProtocolSupport support,
+            Consumer<End> onEnd) {
         this.target = target;
         this.transaction = transaction;
         this.request = request;
         this.call = request.call();
         this.context = call.header();
         this.permit = permit;
+        this.support = support;
         this.onEnd = onEnd;
     }
 
@@ -110,17 +121,13 @@ public final class BranchCall implements OutgoingBranch {
         } else {
             permit.answered();
         }
-        if (status >= REDIRECTION && status < ERROR && status != NOT_MODIFIED) {
-            fail(
-                    answers,
-                    "redirects to another address (%d), which is never followed within a transaction"
-                            .formatted(status));
-        } else if (answers.isEmpty()) {
-            fail(
-                    answers,
-                    ("returned %s without a vote: it rejected the transaction (its log has the reason), or it does not have"
-                                    + " distlock.txn.services or distlock.txn.http.enabled=true")
-                            .formatted(statusText));
+        if (answers.isEmpty()) {
+            failWithoutVote(status, statusText);
+            return;
+        }
+        support.voted();
+        if (isRedirect(status)) {
+            fail(answers, redirect(status));
         } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {
             // its vote would doom the transaction, whose owner has said that it may live without
             fail(answers, "returned %s (%s)".formatted(statusText, call.cause(writes)));
@@ -135,6 +142,7 @@ public final class BranchCall implements OutgoingBranch {
     public void failed(Throwable cause) {
         if (ended.compareAndSet(false, true)) {
             permit.failed(cause);
+            support.didNotVote(false);
             RemoteCallException failure = new RemoteCallException("Service '%s' did not respond for branch %s (%s): %s"
                     .formatted(target.name(), call.branch(), describeRequest(), cause));
             failure.initCause(cause);
@@ -143,13 +151,47 @@ public final class BranchCall implements OutgoingBranch {
         }
     }
 
+    /** Also logs each call, because an operator has to undo its changes and the application may discard the exception. */
+    private void failWithoutVote(int status, String statusText) {
+        boolean succeeded = status < REDIRECTION;
+        support.didNotVote(succeeded);
+        String what = (isRedirect(status) ? redirect(status) + ", and " : "")
+                + "returned %s without a vote. %s".formatted(statusText, explainMissingVote(status));
+        if (!ProtocolProbe.UNAVAILABLE.contains(status)) {
+            logger.warn(message(what));
+        }
+        fail(List.of(), what);
+    }
+
+    private static String explainMissingVote(int status) {
+        if (status < REDIRECTION) {
+            return "The changes of this call remain after a rollback, and a retry repeats them: the instance does not run distlock,"
+                    + " unless a proxy removed the vote. Deploy it with the starter and distlock.txn.services";
+        }
+        String cause = status == UNAUTHORIZED
+                ? "Check that both services have the same distlock.txn.secret, and that the name is its spring.application.name"
+                : "It is unavailable or rejected the transaction";
+        return cause + " (its log has the reason). If it does not run distlock, any changes of this call remain";
+    }
+
+    private static boolean isRedirect(int status) {
+        return status >= REDIRECTION && status < ERROR && status != NOT_MODIFIED;
+    }
+
+    private static String redirect(int status) {
+        return "redirects to another address (%d), which is never followed within a transaction".formatted(status);
+    }
+
+    private String message(String what) {
+        return "Service '%s' %s; branch %s (%s)".formatted(target.name(), what, call.branch(), describeRequest());
+    }
+
     private String describeRequest() {
         return OutsideText.of(request.description());
     }
 
     private void fail(List<String> answers, String what) {
-        RemoteCallException failure = new RemoteCallException(
-                "Service '%s' %s; branch %s (%s)".formatted(target.name(), what, call.branch(), describeRequest()));
+        RemoteCallException failure = new RemoteCallException(message(what));
         if (answers.isEmpty()) {
             call.failed(failure);
         } else {

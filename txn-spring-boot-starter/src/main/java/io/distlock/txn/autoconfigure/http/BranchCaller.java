@@ -1,8 +1,10 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.http.CallGuard.Permit;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
 import io.distlock.txn.autoconfigure.incoming.DependentCalls;
@@ -15,32 +17,40 @@ import io.distlock.txn.remote.RemoteCallException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a branch for each call to a configured service within a transaction. Thread-safe. */
 public final class BranchCaller {
 
+    private static final Log logger = LogFactory.getLog(BranchCaller.class);
+
     private final HttpTargets targets;
     private final TargetInstances instances;
-    private final Map<String, OutgoingCalls> calls;
+    private final ServiceNames names;
+    private final Map<String, Callee> callees;
     private final Supplier<TransactionCoordinator> coordinator;
     private final Supplier<List<CallGuard>> guards;
     private final Supplier<List<CallListener>> listeners;
     private final PropagationPolicy policy;
     private final DependentCalls dependentCalls;
     private final LongSupplier nanoTime;
+    private final StrictMode warnings = new StrictMode(false);
     private final ThreadLocal<@Nullable Transaction> carried = new ThreadLocal<>();
 
     BranchCaller(
             HttpTargets targets,
             TargetInstances instances,
-            Map<String, OutgoingCalls> calls,
+            ServiceNames names,
+            Map<String, Callee> callees,
             Supplier<TransactionCoordinator> coordinator,
             Supplier<List<CallGuard>> guards,
             Supplier<List<CallListener>> listeners,
@@ -49,7 +59,8 @@ public final class BranchCaller {
             LongSupplier nanoTime) {
         this.targets = targets;
         this.instances = instances;
-        this.calls = Map.copyOf(calls);
+        this.names = names;
+        this.callees = Map.copyOf(callees);
         this.coordinator = coordinator;
         this.guards = guards;
         this.listeners = listeners;
@@ -80,6 +91,10 @@ public final class BranchCaller {
 
     public boolean isTarget(String service) {
         return targets.find(service).isPresent();
+    }
+
+    public boolean isIndependent(String service) {
+        return names.isIndependent(service);
     }
 
     /** Whether any path on this URI's host belongs to a target. */
@@ -136,14 +151,19 @@ public final class BranchCaller {
 
     Optional<BranchCall> open(String service, String method, boolean safe) {
         Optional<HttpTarget> target = targets.find(service);
-        if (target.isEmpty()) {
+        if (target.isEmpty() && !names.isIndependent(service)) {
             currentOrCarried().ifPresent(transaction -> reportEscape(service, transaction));
         }
-        return target.flatMap(found -> open(found, method, current(), Optional.of("an RPC client"), safe));
+        return target.flatMap(found -> open(found, method, "", current(), Optional.of("an RPC client"), safe));
     }
 
     private Optional<BranchCall> open(
-            HttpTarget target, String request, Optional<Transaction> own, Optional<String> optInClient, boolean safe) {
+            HttpTarget target,
+            String request,
+            String path,
+            Optional<Transaction> own,
+            Optional<String> optInClient,
+            boolean safe) {
         Transaction fromBreaker = carried.get();
         Transaction transaction = own.orElse(fromBreaker);
         if (fromBreaker != null && transaction != fromBreaker) {
@@ -152,6 +172,7 @@ public final class BranchCaller {
         if (transaction != null) {
             Optional<String> client = own.isPresent() ? optInClient : Optional.of("a circuit breaker");
             if (client.isEmpty() || policy.coversAllClients()) {
+                requireProtocol(target, request, path, transaction);
                 return Optional.of(open(target, request, transaction));
             }
             policy.uncoveredClient(transaction, target.name(), client.get());
@@ -169,8 +190,8 @@ public final class BranchCaller {
         if (route.isEmpty()) {
             own.or(this::currentOrCarried).ifPresent(transaction -> reportEscape(request, transaction));
         }
-        return route.flatMap(
-                found -> open(found.target(), request.description(), own, found.optInClient(), request.isSafe()));
+        return route.flatMap(found -> open(
+                found.target(), request.description(), request.path(), own, found.optInClient(), request.isSafe()));
     }
 
     /** Asks the registry only about a request that would otherwise be reported as escaping. */
@@ -182,7 +203,8 @@ public final class BranchCaller {
                 .or(() -> hasTransaction(own) && needsRollback(request)
                         ? targets.ofInstance(uri, instances)
                                 .map(target -> new Route(target, Optional.of("the address of an instance")))
-                        : Optional.empty());
+                        : Optional.empty())
+                .filter(route -> !names.overrides(route.target(), request));
     }
 
     private boolean hasTransaction(Optional<Transaction> own) {
@@ -195,11 +217,17 @@ public final class BranchCaller {
     }
 
     private void reportEscape(OutgoingRequest request, Transaction transaction) {
+        boolean namesTarget = request.clientName().filter(this::isTarget).isPresent();
+        if (!namesTarget && names.isIndependent(request)) {
+            return;
+        }
         Optional<String> service = HttpTargets.serviceName(request.uri())
                 .or(() -> request.clientName().filter(name -> isTarget(name) && !hostsTarget(request.uri())));
         if (service.isPresent()) {
             reportEscape(service.get(), transaction);
-        } else if (needsRollback(request)) {
+        } else if (needsRollback(request)
+                && !names.isIndependentInstance(request.uri())
+                && !reportTypo(names.of(request).toList(), transaction)) {
             policy.unlistedAddress(transaction, request);
         }
     }
@@ -207,17 +235,66 @@ public final class BranchCaller {
     private void reportEscape(String service, Transaction transaction) {
         if (isTarget(service)) {
             policy.otherAddress(transaction, service);
-        } else {
+        } else if (!reportTypo(List.of(service), transaction)) {
             policy.unknownService(transaction, service);
         }
+    }
+
+    /** Returns whether it found a listed service without an address that has nearly one of these names. */
+    private boolean reportTypo(List<String> used, Transaction transaction) {
+        for (HttpTarget target : targets.all()) {
+            for (String name : used) {
+                if (target.isAddressedByName()
+                        && !isTarget(name)
+                        && ServiceNames.isTypo(target.name(), name)
+                        && callee(target).support().isUnreachable(probePatience(target, transaction))) {
+                    policy.misspelledService(transaction, name, target.name());
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A transaction that tolerates failed branches can commit after a call without a vote, so its calls are sent. */
+    private void requireProtocol(HttpTarget target, String request, String path, Transaction transaction) {
+        if (!transaction.options().rollbackOnBranchFailure()
+                || !callee(target).support().isMissing(path, probePatience(target, transaction))) {
+            return;
+        }
+        String problem =
+                "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it."
+                        .formatted(target.name());
+        String remedy =
+                ("Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both,"
+                                + " check distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway.")
+                        .formatted(target.name());
+        warnings.report(
+                logger, problem, "They are rejected in transactions. " + remedy); // a fallback may hide the exception
+        RemoteCallException rejection =
+                new RemoteCallException("%s %s was not sent. %s".formatted(problem, OutsideText.of(request), remedy));
+        transaction.setRollbackOnly(rejection);
+        ended(target, End.REFUSED, Duration.ZERO);
+        throw rejection;
+    }
+
+    /** Leaves most of the transaction's time to the call. */
+    private static Duration probePatience(HttpTarget target, Transaction transaction) {
+        return Collections.min(List.of(
+                target.connectTimeout(),
+                Objects.requireNonNullElse(target.readTimeout(), target.orderTimeout()),
+                transaction.remaining().dividedBy(4)));
+    }
+
+    private Callee callee(HttpTarget target) {
+        return Objects.requireNonNull(callees.get(target.name()), target.name());
     }
 
     private BranchCall open(HttpTarget target, String request, Transaction transaction) {
         Permit permit = enter(target, transaction);
         OutgoingCall call;
         try {
-            call = Objects.requireNonNull(calls.get(target.name()), target.name())
-                    .open(transaction, target.name());
+            call = callee(target).calls().open(transaction, target.name());
         } catch (RuntimeException e) {
             permit.unused();
             throw e;
@@ -228,6 +305,7 @@ public final class BranchCaller {
                 transaction,
                 new BranchCall.Request(request, call, call.writesHeader(dependentCalls)),
                 permit,
+                callee(target).support(),
                 end -> ended(target, end, Duration.ofNanos(nanoTime.getAsLong() - begun)));
     }
 
@@ -249,6 +327,8 @@ public final class BranchCaller {
     private void ended(HttpTarget target, End end, Duration duration) {
         listeners.get().forEach(listener -> listener.called(target.name(), end, duration));
     }
+
+    record Callee(OutgoingCalls calls, ProtocolSupport support) {}
 
     /** @param optInClient see {@link OutgoingRequest} */
     private record Route(HttpTarget target, Optional<String> optInClient) {}

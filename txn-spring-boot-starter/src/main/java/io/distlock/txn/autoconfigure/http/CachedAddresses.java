@@ -1,9 +1,17 @@
 package io.distlock.txn.autoconfigure.http;
 
 import java.net.URI;
+import java.util.List;
 
 /** Addresses from a cache, which can be outdated. Thread-safe. */
 public interface CachedAddresses extends TargetAddresses {
+
+    /**
+     * Returns the addresses of all registered instances, and updates the cache in the background.
+     *
+     * @param base as configured
+     */
+    List<URI> all(URI base);
 
     /**
      * Reports that an address accepted no connection. May block briefly to update the cache.

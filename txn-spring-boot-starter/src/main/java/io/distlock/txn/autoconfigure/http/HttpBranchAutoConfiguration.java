@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.jdbc.DataSourceKind;
+import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.ServiceList;
@@ -148,21 +150,62 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
+    ServiceNames httpBranchServiceNames(
+            HttpBranchProperties properties,
+            DistributedTransactionProperties common,
+            ObjectProvider<TargetInstances> instances,
+            Environment environment) {
+        return new ServiceNames(common.independentServices(), properties.targets(), lazy(instances), environment);
+    }
+
+    @Bean
+    ProtocolProbe httpBranchProtocolProbe(
+            ServiceLogs logs,
+            HttpParticipants services,
+            ObjectProvider<TargetAddresses> addresses,
+            TargetClients clients) {
+        return new ProtocolProbe(
+                logs.client()::protocolProbes,
+                target ->
+                        services.orders() instanceof RoutedCommands routed ? routed.senderOf(target) : Optional.empty(),
+                () -> addresses.getIfAvailable(() -> (name, configured) -> configured),
+                clients);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     BranchCaller httpBranchCaller(
             HttpBranchSettings settings,
+            ServiceNames names,
+            ProtocolProbe probe,
+            TargetClients clients,
+            Environment environment,
             ObjectProvider<TransactionCoordinator> coordinator,
             PropagationPolicy policy,
             DependentCalls dependentCalls,
             ObjectProvider<TargetInstances> instances,
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
-        Map<String, OutgoingCalls> calls = new HashMap<>();
-        runtimes(settings).forEach((target, runtime) -> calls.put(target, new OutgoingCalls(runtime)));
+        boolean probesFirst =
+                BooleanProperty.read(environment, StrictMode.PROPERTY).orElseGet(policy::coversAllClients);
+        Map<String, BranchCaller.Callee> callees = new HashMap<>();
+        runtimes(settings).forEach((name, runtime) -> {
+            HttpTarget target = settings.targets().named(name);
+            boolean isSelf = name.equalsIgnoreCase(settings.options().service());
+            ProtocolSupport support = new ProtocolSupport(
+                    (path, everyInstance) -> isSelf && !everyInstance
+                            ? ProtocolProbe.Result.PRESENT
+                            : probe.run(target, path, everyInstance),
+                    probesFirst,
+                    clients.waiters(),
+                    System::nanoTime);
+            callees.put(name, new BranchCaller.Callee(new OutgoingCalls(runtime), support));
+        });
         return new BranchCaller(
                 settings.targets(),
-                service -> instances.getIfAvailable(() -> TargetInstances.NONE).of(service),
-                calls,
+                lazy(instances),
+                names,
+                callees,
                 SingletonSupplier.of(() -> coordinator.getObject())::obtain,
                 once(guards),
                 once(listeners),
@@ -202,6 +245,10 @@ public final class HttpBranchAutoConfiguration {
                         dependentCalls),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));
+    }
+
+    private static TargetInstances lazy(ObjectProvider<TargetInstances> instances) {
+        return service -> instances.getIfAvailable(() -> TargetInstances.NONE).of(service);
     }
 
     /** Looks the beans up at first use, and not for every call. */

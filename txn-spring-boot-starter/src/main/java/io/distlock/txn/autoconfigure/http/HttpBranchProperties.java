@@ -3,12 +3,16 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.spring.UnresolvedPlaceholders;
 import io.distlock.spring.settings.SectionNames;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -55,17 +59,45 @@ public record HttpBranchProperties(
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
-        Map<String, Target> all = new HashMap<>(SectionNames.withoutCopies(targets));
-        Target defaults = new Binder().bindOrCreate("target", Target.class);
-        services.forEach(name -> all.putIfAbsent(name, defaults));
-        targets = Map.copyOf(all);
+        targets = merge(services, SectionNames.withoutCopies(targets));
     }
 
-    /** Adds the values of {@code distlock.txn.services} and {@code distlock.txn.secret}, which {@link #keys} overrides. */
+    /**
+     * Returns one target for all spellings of a name. Earlier versions accept only their own spelling, so this keeps the one that calls
+     * have always used: that of the section with the URL, or else the listed one.
+     */
+    private static Map<String, Target> merge(List<String> services, Map<String, Target> sections) {
+        Map<String, Target> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Map<String, Target> sorted = new TreeMap<>(sections);
+        Target defaults = new Binder().bindOrCreate("target", Target.class);
+        sorted.forEach((name, target) -> {
+            if (StringUtils.hasText(target.url())) {
+                all.putIfAbsent(name, target);
+            }
+        });
+        services.forEach(name -> all.putIfAbsent(name, sections.getOrDefault(name, defaults)));
+        sorted.forEach(
+                (name, target) -> all.merge(name, target, (kept, other) -> kept.equals(defaults) ? other : kept));
+        return Map.copyOf(all);
+    }
+
+    /** Adds the values of {@code distlock.txn.services} and {@code distlock.txn.secret}, which {@link #keys} overrides, and omits independent services. */
     HttpBranchProperties including(DistributedTransactionProperties common) {
         List<String> listed = common.services();
-        if (!listed.isEmpty() && !services.isEmpty() && !Set.copyOf(listed).equals(Set.copyOf(services))) {
+        if (!listed.isEmpty() && !services.isEmpty() && !lowerCase(listed).equals(lowerCase(services))) {
             throw contradiction("services");
+        }
+        Set<String> participants = lowerCase(listed.isEmpty() ? services : listed);
+        Map<String, Target> participating = new HashMap<>(targets);
+        for (String name : lowerCase(common.independentServices())) {
+            if (participants.contains(name)) {
+                throw new TransactionConfigurationException(
+                        "Service '%s' is listed both as a participant and in %s"
+                                .formatted(name, ServiceList.INDEPENDENT),
+                        "Remove it from one list. To keep single calls to a participant out of the transaction, annotate"
+                                + " their methods with @DistributedTransaction(propagation = NOT_SUPPORTED).");
+            }
+            participating.keySet().removeIf(name::equalsIgnoreCase);
         }
         String shared = keys.isEmpty() && StringUtils.hasText(common.secret()) ? common.secret() : null;
         if (shared != null) {
@@ -85,8 +117,12 @@ public record HttpBranchProperties(
                 rememberedCalls,
                 encryptedNetwork,
                 listed.isEmpty() ? services : listed,
-                targets,
+                participating,
                 server);
+    }
+
+    private static Set<String> lowerCase(List<String> names) {
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
     }
 
     private static TransactionConfigurationException contradiction(String name) {

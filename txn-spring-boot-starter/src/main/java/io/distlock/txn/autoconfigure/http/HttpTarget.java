@@ -59,7 +59,7 @@ public record HttpTarget(
 
     /** Whether no URL is configured, so that the service is addressed by its name. */
     boolean isAddressedByName() {
-        return base.toString().equals("http://" + name);
+        return base.toString().equalsIgnoreCase("http://" + name);
     }
 
     /** Whether calls leave this host without TLS. */
@@ -83,9 +83,11 @@ public record HttpTarget(
                 && ("https".equalsIgnoreCase(uri.getScheme())
                         || base.getScheme().equalsIgnoreCase(uri.getScheme()))
                 && coversPath(uri.getRawPath() == null ? "" : uri.getRawPath())
-                && instances.of(base.getHost()).stream()
-                        .anyMatch(instance ->
-                                uri.getHost().equalsIgnoreCase(instance.getHost()) && port(uri) == port(instance));
+                && instances.of(base.getHost()).stream().anyMatch(instance -> isSameServer(uri, instance));
+    }
+
+    static boolean isSameServer(URI one, URI other) {
+        return one.getHost() != null && one.getHost().equalsIgnoreCase(other.getHost()) && port(one) == port(other);
     }
 
     private boolean coversPath(String path) {

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.http;
 
 import java.net.URI;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,6 +27,10 @@ public record OutgoingRequest(String method, URI uri, Optional<String> optInClie
     /** Method and path, without the query, which can contain credentials. */
     String description() {
         return method + " " + uri.getRawPath();
+    }
+
+    String path() {
+        return Objects.requireNonNullElse(uri.getRawPath(), "");
     }
 
     /** Scheme, host and port, without the parts of the URI that can contain credentials. */

@@ -19,6 +19,9 @@ public final class PropagationPolicy {
     private static final String LEAVE =
             "If that is intended, make the call in a method with @DistributedTransaction(propagation = NOT_SUPPORTED).";
 
+    private static final String INDEPENDENT =
+            "If its work must not roll back, as in an ID, token or permission service, add it to distlock.txn.independent-services."
+                    + " To exempt one call, annotate its method with @DistributedTransaction(propagation = NOT_SUPPORTED).";
     private static final int ADDRESSES_PER_METHOD_MAX = 10;
     private static final int METHODS_MAX = 1_000;
 
@@ -49,7 +52,16 @@ public final class PropagationPolicy {
         report(
                 transaction,
                 "calls service '%s', which is not configured as a participant".formatted(service),
-                "Add it to distlock.txn.services (or distlock.txn.http.services). " + LEAVE);
+                "Add it to distlock.txn.services (or distlock.txn.http.services). " + INDEPENDENT);
+    }
+
+    void misspelledService(Transaction transaction, String service, String listed) {
+        report(
+                transaction,
+                "calls service '%s', which is not configured as a participant".formatted(service),
+                ("The listed service '%1$s' has no address that responds. If it is a typo, change it to '%2$s' in"
+                                + " distlock.txn.services. Otherwise, add '%2$s' there or to distlock.txn.independent-services.")
+                        .formatted(listed, service));
     }
 
     /** Only warns, because a correct method can call a third party. */
@@ -63,8 +75,8 @@ public final class PropagationPolicy {
             logger.warn(
                     ("Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that"
                                     + " call. If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
-                                    + " distlock.txn.http.targets.<name>.url to this address. Call a third party from a @Try method. %s")
-                            .formatted(method, request.method(), request.origin(), LEAVE));
+                                    + " distlock.txn.http.targets.<name>.url to this address. %s Call a third party from a @Try method.")
+                            .formatted(method, request.method(), request.origin(), INDEPENDENT));
         }
     }
 

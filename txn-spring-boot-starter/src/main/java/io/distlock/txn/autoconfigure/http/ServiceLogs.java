@@ -7,7 +7,6 @@ import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.ServiceLogClient;
-import io.distlock.txn.spi.ForeignLogs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -61,11 +60,11 @@ final class ServiceLogs
         threads.allowCoreThreadTimeOut(true);
         if (scope == LogScope.SERVICE) {
             services.runtimes().keySet().forEach(service -> reachability.put(service, "not checked yet"));
-            reachability.remove(self);
+            reachability.keySet().removeIf(self::equalsIgnoreCase);
         }
     }
 
-    ForeignLogs client() {
+    ServiceLogClient client() {
         return client;
     }
 

@@ -2,6 +2,8 @@ package io.distlock.txn.autoconfigure.http.discovery;
 
 import io.distlock.txn.autoconfigure.http.CachedAddresses;
 import java.net.URI;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** Rotates through the registered instances of a service. Thread-safe. */
@@ -19,6 +21,15 @@ final class DiscoveredAddresses implements CachedAddresses {
                 .flatMap(KnownInstances::next)
                 .map(instance -> address(instance, base))
                 .orElse(base);
+    }
+
+    @Override
+    public List<URI> all(URI base) {
+        Optional<KnownInstances> known = registry.instancesOf(base);
+        known.ifPresent(KnownInstances::refreshEarly);
+        return known.map(KnownInstances::all).orElse(List.of()).stream()
+                .map(instance -> address(instance, base))
+                .toList();
     }
 
     @Override

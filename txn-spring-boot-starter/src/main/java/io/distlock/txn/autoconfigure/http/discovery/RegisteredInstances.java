@@ -59,7 +59,10 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
         ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
         timer = started;
         var unused = started.scheduleWithFixedDelay(
-                () -> configured.forEach(base -> instancesOf(base).ifPresent(KnownInstances::refresh)),
+                () -> {
+                    configured.forEach(this::instancesOf);
+                    services.values().forEach(KnownInstances::refresh); // includes independent services
+                },
                 0,
                 REFRESH_INTERVAL.toSeconds(),
                 TimeUnit.SECONDS);

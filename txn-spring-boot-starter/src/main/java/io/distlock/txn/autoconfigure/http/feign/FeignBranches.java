@@ -60,7 +60,7 @@ final class FeignBranches {
     Optional<BreakerRuns> breakersToExempt(Target<?> target) {
         return breakers.filter(any -> target instanceof Target.HardCodedTarget
                 && !caller.isTarget(target.name())
-                && !caller.hostsTarget(parse(target.url())));
+                && (caller.isIndependent(target.name()) || !caller.hostsTarget(parse(target.url()))));
     }
 
     /** Lenient, because Feign accepts URLs that {@link URI} rejects. */

@@ -302,7 +302,7 @@ class BufferedResponseTests {
                             : length;
                 }
                 var unused = in.skip(length);
-                String text = isCall ? response : "500 Not a call|Content-Length: 0||";
+                String text = isCall ? response : "503 Not a call|Content-Length: 0||";
                 socket.getOutputStream()
                         .write(("HTTP/1.1 " + text.replaceFirst("\\|", "|Connection: close|"))
                                 .replace("|", "\r\n")

@@ -23,6 +23,8 @@ final class StubServer implements AutoCloseable {
 
     private final List<Received> received = new CopyOnWriteArrayList<>();
     private final HttpServer server;
+    private volatile int probeStatus = 503; // inconclusive, so that calls are sent
+    private volatile int optionsStatus = 200;
 
     private StubServer(HttpServer server) throws IOException {
         this.server = server;
@@ -43,6 +45,12 @@ final class StubServer implements AutoCloseable {
         HttpsServer server = HttpsServer.create();
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         return new StubServer(server);
+    }
+
+    /** Sets the statuses for the probes of the protocol's paths and of a call's path, which are not recorded. */
+    void respondToProbes(int protocolPaths, int callPath) {
+        probeStatus = protocolPaths;
+        optionsStatus = callPath;
     }
 
     InetSocketAddress address() {
@@ -70,6 +78,12 @@ final class StubServer implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         String path = exchange.getRequestURI().getPath();
+        String method = exchange.getRequestMethod();
+        if (method.equals("OPTIONS") || (method.equals("GET") && path.startsWith("/txn/branches/"))) {
+            exchange.sendResponseHeaders(method.equals("GET") ? probeStatus : optionsStatus, -1);
+            exchange.close();
+            return;
+        }
         String protocol =
                 exchange instanceof HttpsExchange tls ? tls.getSSLSession().getProtocol() : "";
         received.add(new Received(path, exchange.getRequestHeaders(), protocol));

@@ -1,0 +1,22 @@
+package io.distlock.documentation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StrictMetadataTests {
+
+    /** Neither value behaves like the unset property, so copying a documented default would change the checks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock-autoconfigure", "txn-spring-boot-starter"})
+    void strictHasNoDefault(String module) {
+        String metadata = Repository.read(Repository.ROOT.resolve(
+                module + "/src/main/resources/META-INF/additional-spring-configuration-metadata.json"));
+        int start = metadata.indexOf("\"distlock.strict\"");
+
+        assertThat(metadata.substring(start, metadata.indexOf('}', start)))
+                .contains("If unset")
+                .doesNotContain("defaultValue");
+    }
+}

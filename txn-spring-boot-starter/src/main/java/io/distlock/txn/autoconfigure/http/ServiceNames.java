@@ -1,0 +1,123 @@
+package io.distlock.txn.autoconfigure.http;
+
+import io.distlock.spring.settings.NearestName;
+import java.net.URI;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** Recognizes independent services and misspelled participants by the names under which clients address them. Thread-safe. */
+final class ServiceNames {
+
+    private static final int TYPO_LENGTH_MIN = 5;
+
+    /** Distinguishes siblings such as {@code shard1} and {@code shard2}, or {@code service-a} and {@code service-b}. */
+    private static final Pattern ORDINAL = Pattern.compile("([-_.][a-zA-Z]|\\d+)$");
+
+    private final Set<String> independent = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final HttpTargets independentUrls;
+    private final Map<String, String> groupUrls = new HashMap<>();
+    private final TargetInstances instances;
+
+    /** @param sections all of {@code distlock.txn.http.targets} */
+    ServiceNames(
+            List<String> independent,
+            Map<String, HttpBranchProperties.Target> sections,
+            TargetInstances instances,
+            Environment environment) {
+        this.independent.addAll(independent);
+        this.independentUrls = new HttpTargets(sections.entrySet().stream()
+                .filter(section -> this.independent.contains(section.getKey()))
+                .map(section -> HttpTarget.of(section.getKey(), section.getValue()))
+                .toList());
+        this.instances = instances;
+        Binder.get(environment)
+                .bind("spring.http.serviceclient", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of)
+                .forEach((key, url) -> {
+                    if (NearestName.uniform(key).endsWith(".baseurl")) {
+                        groupUrls.put(key.substring(0, key.lastIndexOf('.')), url.endsWith("/") ? url : url + "/");
+                    }
+                });
+    }
+
+    /** @param channel a service name, or an address such as {@code dns:///ids:9090} */
+    boolean isIndependent(String channel) {
+        String host = channel.substring(channel.lastIndexOf('/') + 1);
+        return ofHost(host).anyMatch(independent::contains);
+    }
+
+    /** Whether a request that belongs to no participant goes to an independent service. */
+    boolean isIndependent(OutgoingRequest request) {
+        URI uri = request.uri();
+        return !independent.isEmpty()
+                && (of(request).anyMatch(independent::contains)
+                        || independentUrls.of(uri).isPresent());
+    }
+
+    /** Whether the registry lists an independent service at this address. */
+    boolean isIndependentInstance(URI uri) {
+        return independent.stream()
+                .flatMap(service -> instances.of(service).stream())
+                .anyMatch(instance -> HttpTarget.isSameServer(uri, instance));
+    }
+
+    /** Whether a request below the URL of a participant, such as a gateway's, is for an independent service instead. */
+    boolean overrides(HttpTarget participant, OutgoingRequest request) {
+        return request.clientName().filter(independent::contains).isPresent()
+                || independentUrls
+                        .of(request.uri())
+                        .filter(own -> !own.covers(participant.base()))
+                        .isPresent();
+    }
+
+    /** The names of the request's Feign client, HTTP service group and host. */
+    Stream<String> of(OutgoingRequest request) {
+        String url = request.origin() + request.uri().getRawPath() + "/";
+        Stream<String> groups = groupUrls.entrySet().stream()
+                .filter(group -> url.startsWith(group.getValue()))
+                .map(Map.Entry::getKey);
+        return Stream.concat(
+                Stream.concat(request.clientName().stream(), groups),
+                ofHost(String.valueOf(request.uri().getRawAuthority())));
+    }
+
+    /** Whether two names differ only in separators, or in one added, replaced or swapped character. */
+    static boolean isTypo(String listed, String used) {
+        if (ORDINAL.matcher(listed)
+                .replaceFirst("")
+                .equalsIgnoreCase(ORDINAL.matcher(used).replaceFirst(""))) {
+            return false;
+        }
+        String a = NearestName.uniform(listed);
+        String b = NearestName.uniform(used);
+        int at = Arrays.mismatch(a.toCharArray(), b.toCharArray());
+        if (at < 0) {
+            return true;
+        }
+        return Math.max(a.length(), b.length()) >= TYPO_LENGTH_MIN
+                && (without(a, at).equals(b)
+                        || without(b, at).equals(a)
+                        || without(a, at).equals(without(b, at))
+                        || (without(a, at).equals(without(b, at + 1))
+                                && without(a, at + 1).equals(without(b, at))));
+    }
+
+    private static String without(String name, int index) {
+        return index < name.length() ? name.substring(0, index) + name.substring(index + 1) : name;
+    }
+
+    /** The first label of a Kubernetes host is its service. That of another host may belong to a third party. */
+    private static Stream<String> ofHost(String authority) {
+        String host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d+$", "");
+        return (host + ".").contains(".svc.") ? Stream.of(host, host.substring(0, host.indexOf('.'))) : Stream.of(host);
+    }
+}
