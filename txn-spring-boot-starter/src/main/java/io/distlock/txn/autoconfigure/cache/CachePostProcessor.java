@@ -75,9 +75,9 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
         return bean;
     }
 
-    private static boolean hasCacheField(Class<?> type) {
+    private static boolean hasCacheField(Class<?> owner) {
         try {
-            return ReflectionUtils.findField(type, null, Cache.class) != null;
+            return ReflectionUtils.findField(owner, null, Cache.class) != null;
         } catch (IllegalStateException missingFieldType) {
             return false;
         }

@@ -156,9 +156,12 @@ final class ProtocolProbe {
         try {
             return clients.blocking(target).send(request, target.orderTimeout(), BodySubscribers.discarding());
         } catch (ConnectException | HttpConnectTimeoutException e) {
-            return clients.proxied(target, request.build().uri())
-                    .orElseThrow(() -> e)
-                    .send(request, target.orderTimeout(), BodySubscribers.discarding());
+            Optional<BlockingClient> proxied =
+                    clients.proxied(target, request.build().uri());
+            if (proxied.isEmpty()) {
+                throw e;
+            }
+            return proxied.get().send(request, target.orderTimeout(), BodySubscribers.discarding());
         }
     }
 
