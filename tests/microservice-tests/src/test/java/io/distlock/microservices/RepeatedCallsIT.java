@@ -357,6 +357,37 @@ class RepeatedCallsIT {
                 .hasStackTraceContaining("a statement with ROW_COUNT");
     }
 
+    /** With REPEATABLE READ, the first plain query takes the snapshot, so applications lock before they read. */
+    @ParameterizedTest
+    @CsvSource({"stock, a", "stock, b", "account, a", "account, b"})
+    void queryAfterALockSeesTheLatestCommit(String service, String handler) throws Exception {
+        cluster.jdbc("shop").sql("UPDATE parent SET n = 0").update();
+        AtomicReference<Integer> seen = new AtomicReference<>();
+
+        inTransaction(() -> {
+            run(service, "a", TAKE);
+            call("order", service, handler, () -> new TransactionTemplate(
+                            SERVICES.get(service).getBean(PlatformTransactionManager.class))
+                    .executeWithoutResult(status -> {
+                        jdbc(service).execute("SELECT n FROM cart FOR UPDATE");
+                        cluster.jdbc("shop").sql("UPDATE parent SET n = 7").update();
+                        seen.set(jdbc(service).queryForObject("SELECT n FROM parent", Integer.class));
+                    }));
+        });
+
+        assertThat(seen).hasValue(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stock, item", "stock, cart", "account, item", "account, cart"})
+    void everyStatementOfABatchCounts(String service, String table) {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    call("order", service, "a", () -> jdbc(service).batchUpdate(TAKE + " -- first", FILL));
+                    run(service, "b", "SELECT n FROM " + table);
+                }))
+                .hasStackTraceContaining("cannot see");
+    }
+
     private static void fail(String how) {
         if (how.equals("statement")) {
             jdbc("stock").execute("INSERT INTO item VALUES (1, 1, 1)");
