@@ -29,7 +29,7 @@ final class EnlistedWrites {
     EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
         this.writes = transaction instanceof AdoptingTransaction adopting ? adopting.writes() : null;
         this.database = database;
-        this.conflicts = new TableConflicts(database::initialGrants);
+        this.conflicts = new TableConflicts(database::initialGrants, database::query);
         this.connection = connection;
         if (writes != null) {
             writes.track(database, () -> hasWritten, () -> written.names().map(conflicts::withReads));

@@ -62,7 +62,7 @@ public final class JoinedPool {
 
     /** Creates the check for one call or transaction. */
     public TableConflicts newTableConflicts() {
-        return new TableConflicts(participant.sessions()::initialGrants);
+        return new TableConflicts(participant.sessions()::initialGrants, participant.sessions()::query);
     }
 
     /** Borrows a connection from the pool. */

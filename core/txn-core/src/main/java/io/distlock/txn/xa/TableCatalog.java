@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up what the names of {@link SqlNames} stand for. It uses the application's connection, because the pool may have no other. One
+ * Looks up what the names of {@link SqlNames} stand for. It prefers the application's connection, because the pool may have no other. One
  * instance serves one call, so a migration takes effect at once. Confined to one thread at a time.
  */
 final class TableCatalog {
@@ -34,6 +35,17 @@ final class TableCatalog {
         /** A foreign key passes changes on to another table. */
         CASCADE,
         ROUTINE
+    }
+
+    /** Runs a query outside the application's transaction. */
+    @FunctionalInterface
+    interface SeparateSession {
+        void run(Query query) throws SQLException;
+    }
+
+    @FunctionalInterface
+    interface Query {
+        void on(Connection connection) throws SQLException;
     }
 
     /** The child is the table that a cascade changes. */
@@ -61,18 +73,19 @@ final class TableCatalog {
         JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace
         WHERE (nspname <> 'pg_catalog' AND (probin IS NULL OR provolatile <> 'i') AND proname <> 'gen_random_uuid') OR proname ~ 'to_xml|^lo_|^ts_stat'""";
 
+    private static final int MYSQL_SCHEMA_PARAMETERS = 4;
     private static final String MYSQL =
             """
     SELECT * FROM (
     SELECT CONVERT(TABLE_NAME USING utf8mb4) AS name, IF(TABLE_TYPE = 'BASE TABLE', 'TABLE', 'INDIRECT') AS kind,
-        CONVERT('' USING utf8mb4) AS child FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()
+        CONVERT('' USING utf8mb4) AS child FROM information_schema.TABLES WHERE TABLE_SCHEMA = ?
     UNION ALL SELECT CONVERT(EVENT_OBJECT_TABLE USING utf8mb4), 'TRIGGER', '' FROM information_schema.TRIGGERS
-        WHERE EVENT_OBJECT_SCHEMA = DATABASE()
+        WHERE EVENT_OBJECT_SCHEMA = ?
     UNION ALL SELECT CONVERT(REFERENCED_TABLE_NAME USING utf8mb4), 'CASCADE', CONVERT(TABLE_NAME USING utf8mb4)
-        FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = DATABASE()
+        FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = ?
         AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))
     UNION ALL SELECT CONVERT(ROUTINE_NAME USING utf8mb4), 'ROUTINE', '' FROM information_schema.ROUTINES
-        WHERE ROUTINE_SCHEMA = DATABASE()
+        WHERE ROUTINE_SCHEMA = ?
     ) facts WHERE name IN (:names)""";
 
     private static final String H2 =
@@ -92,10 +105,12 @@ final class TableCatalog {
     private final Map<String, Set<Fact>> facts = new HashMap<>();
     private final Set<String> loaded = new HashSet<>();
     private final Supplier<List<String>> initialGrants;
+    private final SeparateSession separateSession;
     private @Nullable MySqlGrants grants;
 
-    TableCatalog(Supplier<List<String>> initialGrants) {
+    TableCatalog(Supplier<List<String>> initialGrants, SeparateSession separateSession) {
         this.initialGrants = initialGrants;
+        this.separateSession = separateSession;
     }
 
     /** A filter such as Druid's rejects queries of the catalog. */
@@ -122,9 +137,22 @@ final class TableCatalog {
         Connection connection = unfiltered(pooled);
         String query = queryFor(connection, missing)
                 .replace(":names", String.join(", ", Collections.nCopies(missing.size(), "?")));
+        List<String> parameters = new ArrayList<>();
+        missing.forEach(name -> parameters.add(unqualified(name)));
+        if (grants == null) {
+            read(connection, query, parameters);
+        } else {
+            // MySQL's catalog is in InnoDB, so the query would take the application's snapshot before it has its locks.
+            parameters.addAll(0, Collections.nCopies(MYSQL_SCHEMA_PARAMETERS, grants.database()));
+            separateSession.run(separate -> read(separate, query, parameters));
+        }
+        loaded.addAll(missing);
+    }
+
+    private void read(Connection connection, String query, List<String> parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(query)) {
-            for (int i = 0; i < missing.size(); i++) {
-                statement.setString(i + 1, unqualified(missing.get(i)));
+            for (int i = 0; i < parameters.size(); i++) {
+                statement.setString(i + 1, parameters.get(i));
             }
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
@@ -133,7 +161,6 @@ final class TableCatalog {
                 }
             }
         }
-        loaded.addAll(missing);
     }
 
     boolean is(String name, Kind kind) {

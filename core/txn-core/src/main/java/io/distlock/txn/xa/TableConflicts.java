@@ -27,8 +27,8 @@ public final class TableConflicts {
     private final TableCatalog catalog;
     private final Set<String> reads = ConcurrentHashMap.newKeySet();
 
-    TableConflicts(Supplier<List<String>> initialGrants) {
-        this.catalog = new TableCatalog(initialGrants);
+    TableConflicts(Supplier<List<String>> initialGrants, TableCatalog.SeparateSession separateSession) {
+        this.catalog = new TableCatalog(initialGrants, separateSession);
     }
 
     /** Reports the conflicts of a statement that is about to run on the connection. */

@@ -99,6 +99,21 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         }
     }
 
+    /** Runs a query in a session with a database. */
+    void query(TableCatalog.Query query) throws SQLException {
+        try {
+            var unused = inSession(session -> {
+                query.on(((XaSource.JdbcSession) session).connection());
+                return session;
+            });
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new SQLException("a query of '%s' failed: %s".formatted(name, e), e);
+        }
+    }
+
     /** Lists the prepared branches, and notes whether the server is a replica, because a promotion or demotion need not end a session. */
     XaListing list() throws Exception {
         return inSession(session -> {

@@ -66,7 +66,7 @@ class CatalogPrivilegesIT {
     }
 
     private static String conflict(Connection connection, List<String> atStartup) {
-        return new TableConflicts(() -> atStartup)
+        return new TableConflicts(() -> atStartup, query -> query.on(connection))
                 .find(connection, "SELECT n FROM item", Optional.of(Set.of("audited")))
                 .orElse("none");
     }

@@ -31,7 +31,7 @@ class TableConflictsTests {
     CREATE TABLE line (id INT REFERENCES cart ON DELETE CASCADE); CREATE VIEW carts AS SELECT * FROM cart;
     CREATE ALIAS root FOR 'java.lang.Math.sqrt'""");
 
-            assertThat(new TableConflicts(List::of)
+            assertThat(new TableConflicts(List::of, query -> query.on(connection))
                             .find(connection, sql, Optional.of(Set.of("cart")))
                             .orElse("none"))
                     .contains(conflict);
