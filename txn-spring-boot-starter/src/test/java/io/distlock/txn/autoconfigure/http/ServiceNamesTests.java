@@ -31,6 +31,10 @@ class ServiceNamesTests {
         "stock, STOCK, false",
         "stock, store, false",
         "oms, sms, false",
+        "oms-service, sms-service, false",
+        "mall-pms, mall-sms, false",
+        "stok-service, stock-service, true",
+        "oms-servce, oms-service, true",
         "shard1, shard2, false",
         "service-a, service-b, false"
     })
