@@ -294,6 +294,33 @@ class RepeatedCallsIT {
                 .hasStackTraceContaining("cannot see");
     }
 
+    /** JPA inserts an entity with an IDENTITY key at once, and sends other changes at the flush. */
+    @Test
+    void callbackThatOnlyReadsAfterAPartialFlushIsRejected() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    jdbc("order").execute(FILL);
+                    jdbc("order").execute(TAKE, (PreparedStatement batch) -> {
+                        batch.addBatch();
+                        callBack("SELECT n FROM item");
+                        return batch.executeBatch();
+                    });
+                }))
+                .hasStackTraceContaining("missed this change");
+    }
+
+    @Test
+    void callbackThatOnlyReadsAnotherTableCommits() throws Exception {
+        inTransaction(() -> {
+            jdbc("order").execute(FILL);
+            callBack("SELECT n FROM parent");
+            callBack("SELECT n FROM parent");
+            jdbc("order").batchUpdate(FILL, FILL);
+            jdbc("order").execute("CALL take()");
+        });
+
+        assertThat(valueOf("item")).isOne();
+    }
+
     @Test
     void childOfAnUncommittedParentIsRejectedWithAReason() {
         assertThatThrownBy(() -> inTransaction(() -> {
@@ -417,6 +444,10 @@ class RepeatedCallsIT {
         } else {
             call("order", service, handler, work);
         }
+    }
+
+    private static void callBack(String sql) {
+        call("order", "stock", "a", () -> call("stock", "order", "b", () -> run("order", "", sql)));
     }
 
     private static void call(String from, String to, String handler, Runnable work) {
