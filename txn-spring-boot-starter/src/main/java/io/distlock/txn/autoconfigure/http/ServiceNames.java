@@ -18,6 +18,7 @@ import org.springframework.core.env.Environment;
 final class ServiceNames {
 
     private static final int TYPO_LENGTH_MIN = 5;
+    private static final Pattern SEPARATOR = Pattern.compile("[-_.]");
 
     /** Distinguishes siblings such as {@code shard1} and {@code shard2}, or {@code service-a} and {@code service-b}. */
     private static final Pattern ORDINAL = Pattern.compile("([-_.][a-zA-Z]|\\d+)$");
@@ -103,12 +104,21 @@ final class ServiceNames {
         if (at < 0) {
             return true;
         }
-        return Math.max(a.length(), b.length()) >= TYPO_LENGTH_MIN
+        return Math.max(distinctLength(listed, used), distinctLength(used, listed)) >= TYPO_LENGTH_MIN
                 && (without(a, at).equals(b)
                         || without(b, at).equals(a)
                         || without(a, at).equals(without(b, at))
                         || (without(a, at).equals(without(b, at + 1))
                                 && without(a, at + 1).equals(without(b, at))));
+    }
+
+    /** Omits shared words, because {@code oms-service} and {@code sms-service} are no more alike than {@code oms} and {@code sms}. */
+    private static int distinctLength(String name, String other) {
+        return SEPARATOR
+                .splitAsStream(name)
+                .filter(word -> SEPARATOR.splitAsStream(other).noneMatch(word::equalsIgnoreCase))
+                .mapToInt(String::length)
+                .sum();
     }
 
     private static String without(String name, int index) {
