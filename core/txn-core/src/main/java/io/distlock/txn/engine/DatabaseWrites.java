@@ -76,6 +76,11 @@ public final class DatabaseWrites {
                     .collect(Collectors.toSet());
         }
 
+        /** Whether it describes a call that has not written. */
+        public boolean isReadOnly() {
+            return !reads().isEmpty() && withoutReads().names().orElseThrow().isEmpty();
+        }
+
         public Write withoutReads() {
             return new Write(database, service, handler, byCaller, names.map(all -> all.stream()
                     .filter(name -> !name.startsWith(READ))
@@ -103,6 +108,7 @@ public final class DatabaseWrites {
 
     private final Transaction transaction;
     private final Map<Database, OwnBranch> own = new ConcurrentHashMap<>();
+    private final Map<Database, Supplier<Set<String>>> reads = new ConcurrentHashMap<>();
     private final Set<Write> ofCallees = new CopyOnWriteArraySet<>();
     private final Set<String> undone = new CopyOnWriteArraySet<>();
     private volatile @Nullable Role role;
@@ -154,9 +160,14 @@ public final class DatabaseWrites {
         own.put(database, new OwnBranch(hasWritten, names));
     }
 
+    /** Registers the names that this call has read, each after {@link Write#READ}. */
+    public void trackReads(Database database, Supplier<Set<String>> names) {
+        reads.put(database, names);
+    }
+
     /** Whether this process, or a service that it has called, is known to have written. */
     public boolean hasWritten() {
-        return !ofCallees.isEmpty()
+        return !ofCallees.stream().allMatch(Write::isReadOnly)
                 || own.values().stream().anyMatch(branch -> branch.hasWritten().getAsBoolean());
     }
 
@@ -187,11 +198,12 @@ public final class DatabaseWrites {
         others.forEach(write -> conflict.apply(write)
                 .ifPresent(reason -> report(
                         current,
-                        "%s uses database '%s', but cannot see what %s has written there in the same distributed transaction. %s"
+                        "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s"
                                 .formatted(
                                         describe(service, handler),
                                         database.name(),
                                         describe(write.service(), write.handler()),
+                                        write.isReadOnly() ? "done" : "written",
                                         reason))));
     }
 
@@ -200,6 +212,7 @@ public final class DatabaseWrites {
         return Optional.ofNullable(role).map(current -> {
             Stream<Write> all = Stream.of(ownWrites(current, true), current.received(), ofCallees)
                     .flatMap(writes -> writes.stream())
+                    .filter(write -> !write.isReadOnly())
                     .map(Write::withoutReads)
                     .distinct();
             return new Summary(
@@ -250,7 +263,8 @@ public final class DatabaseWrites {
     public void workEnded() {
         Role current = role;
         if (current != null && finalWrites == null) {
-            finalWrites = Stream.concat(ownWrites(current, false).stream(), ofCallees.stream())
+            finalWrites = Stream.of(ownWrites(current, false), readsBesideCallers(current), ofCallees)
+                    .flatMap(writes -> writes.stream())
                     .distinct()
                     .toList();
         }
@@ -280,6 +294,26 @@ public final class DatabaseWrites {
                         current.handler().get(),
                         byCaller,
                         branch.getValue().names().get()))
+                .toList();
+    }
+
+    /** A caller that has written to the same database may have further changes that it has not flushed. */
+    private List<Write> readsBesideCallers(Role current) {
+        if (!sharesDatabase) {
+            return List.of();
+        }
+        return reads.entrySet().stream()
+                .map(read -> new Write(
+                        read.getKey().location(),
+                        current.policy().service(),
+                        current.handler().get(),
+                        false,
+                        Optional.of(read.getValue().get())))
+                .filter(Write::isReadOnly)
+                .filter(read -> ownWrites(current, false).stream()
+                        .noneMatch(write -> write.database().equals(read.database())))
+                .filter(read -> current.received().stream()
+                        .anyMatch(write -> write.byCaller() && write.database().equals(read.database())))
                 .toList();
     }
 

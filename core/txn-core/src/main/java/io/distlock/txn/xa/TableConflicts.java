@@ -38,9 +38,11 @@ public final class TableConflicts {
                     .filter(any -> reads.size() < READS_MAX)
                     .map(names -> union(names.tables(), names.routines()))
                     .orElse(Set.of(ANY_TABLE)));
+            writes.trackReads(database, () -> withReads(Set.of()));
         }
         writes.checkUse(
                 database, write -> find(connection, sql, write.withoutReads().names())
+                        .filter(reason -> !write.isReadOnly())
                         .or(() -> findDelayed(connection, sql, write.reads())));
     }
 
