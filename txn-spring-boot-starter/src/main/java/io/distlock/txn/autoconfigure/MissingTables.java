@@ -43,7 +43,7 @@ public final class MissingTables {
                 + " tables, distlock.txn.log.jdbc.initialize-schema=always and distlock.txn.tcc.initialize-schema=always take precedence."
                 + " Or have Flyway or Liquibase run the scripts in the jar of txn-core: io/distlock/txn/decision-log-%1$s.sql for the decision log 'jdbc', io/distlock/txn/branch-%1$s.sql for participants."
                         .formatted(platform)
-                + " If the tables exist, grant the user of the DataSource privileges on them.";
+                + " If the tables exist, grant the user of the DataSource privileges on them. If that user may not create tables, set initialize-schema=never.";
     }
 
     private static boolean isRefused(SQLException failure) {

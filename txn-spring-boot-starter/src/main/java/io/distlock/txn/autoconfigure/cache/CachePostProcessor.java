@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.cache;
 import io.distlock.spring.settings.StrictMode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -40,7 +41,8 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (!(bean instanceof Cache || bean instanceof CacheManager)
-                && !bean.getClass().getName().startsWith("org.springframework.")
+                && Stream.of("org.springframework.", "org.springdoc.")
+                        .noneMatch(bean.getClass().getName()::startsWith)
                 && hasCacheField(bean.getClass())) {
             warnings.report(
                     logger,
@@ -61,7 +63,9 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         boolean isInjected = injectedEarly.remove(name);
-        if (bean instanceof CacheManager manager) {
+        // The load balancer caches addresses, which no transaction changes.
+        if (bean instanceof CacheManager manager
+                && !bean.getClass().getName().startsWith("org.springframework.cloud.loadbalancer.")) {
             return isInjected
                     ? managers.untracked(bean, "it is part of a circular reference")
                     : managers.proxy(manager);

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-/** Determines whether a service runs distlock, with requests that change nothing and that every version serves. Thread-safe. */
+/** Determines whether a service runs distlock, with GET and OPTIONS requests that every version serves. Thread-safe. */
 final class ProtocolProbe {
 
     private static final Log logger = LogFactory.getLog(ProtocolProbe.class);

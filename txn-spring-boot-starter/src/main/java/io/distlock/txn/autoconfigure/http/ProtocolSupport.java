@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.Waits;
 import io.distlock.txn.autoconfigure.http.ProtocolProbe.Result;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
@@ -110,7 +110,7 @@ final class ProtocolSupport {
             waitNanos = probesBlocked ? 0 : patience.toNanos() - (now - startedNanos);
         }
         try {
-            awaited.get(waitNanos, TimeUnit.NANOSECONDS);
+            Waits.get(awaited, Duration.ofNanos(waitNanos));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -130,7 +130,8 @@ final class ProtocolSupport {
         missing = switch (result) {
             case PRESENT -> false;
             case ABSENT -> !probesBlocked;
-            case MIXED, DENIED -> missing || suspected;
+            case MIXED -> missing || suspected;
+            case DENIED -> suspected; // a gateway may always deny probes, so only a call can show a change
             case UNREACHABLE -> missing;
         };
         // A service that is down can return in any version.

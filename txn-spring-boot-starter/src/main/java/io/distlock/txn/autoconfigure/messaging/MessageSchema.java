@@ -58,7 +58,7 @@ final class MessageSchema {
                 throw new TransactionConfigurationException(
                         problem,
                         "Set distlock.initialize-schema=always, or have Flyway or Liquibase run that script from the jar of txn-core."
-                                + " If the tables exist, grant the user of the DataSource privileges on them.");
+                                + " If the tables exist, grant the user of the DataSource privileges on them. If that user may not create tables, set initialize-schema=never.");
             }
             logger.warn(problem);
         }

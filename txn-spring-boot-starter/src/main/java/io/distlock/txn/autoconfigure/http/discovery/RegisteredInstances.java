@@ -4,6 +4,7 @@ import io.distlock.txn.autoconfigure.http.TargetInstances;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,8 +94,33 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
                 service, name -> new KnownInstances(name, () -> lookUp(name), lookups, nanoTime));
     }
 
-    /** Returns the instances of the first client that has any. */
+    /** Calls match a name in any case, so their commands must find it too. Most registries compare names exactly. */
     private List<ServiceInstance> lookUp(String service) {
+        List<ServiceInstance> exact = lookUpExactly(service);
+        if (!exact.isEmpty()) {
+            return exact;
+        }
+        return Stream.concat(
+                        Stream.of(service.toLowerCase(Locale.ROOT)),
+                        clients.get().stream().flatMap(RegisteredInstances::names))
+                .filter(name -> name.equalsIgnoreCase(service) && !name.equals(service))
+                .map(this::lookUpExactly)
+                .filter(instances -> !instances.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /** A client may be allowed to read single services only. */
+    private static Stream<String> names(DiscoveryClient client) {
+        try {
+            return client.getServices().stream();
+        } catch (RuntimeException notListable) {
+            return Stream.empty();
+        }
+    }
+
+    /** Returns the instances of the first client that has any. */
+    private List<ServiceInstance> lookUpExactly(String service) {
         return clients.get().stream()
                 .map(client -> client.getInstances(service))
                 .filter(instances -> !instances.isEmpty())
