@@ -29,9 +29,6 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
             SqlEffect.words("into only lateral ignore low_priority high_priority delayed");
     private static final Set<String> SUBQUERIES = SqlEffect.words("select with values table");
 
-    /** After these, a keyword begins no clause: FOR UPDATE, DO UPDATE, IS DISTINCT FROM. */
-    private static final Set<String> BEFORE_PHRASE = SqlEffect.words("for do then distinct as");
-
     /** Keywords, and functions that applications do not redefine. The catalog decides about all others. */
     private static final Set<String> NOT_ROUTINES = SqlEffect.words(
             """
@@ -175,11 +172,20 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
             if (hasArguments) {
                 addRoutine(token);
             }
-            boolean isPhrase = BEFORE_PHRASE.contains(previous.keyword()) || (previous.is("key") && token.is("update"));
-            if (!isPhrase || token.is(",")) {
+            if (!isPhrase(previous, token)) {
                 acceptKeyword(token.keyword(), hasArguments);
             }
             return true;
+        }
+
+        /** Whether a keyword begins no clause, as in FOR UPDATE, DO UPDATE and IS DISTINCT FROM. */
+        private static boolean isPhrase(Token previous, Token token) {
+            return switch (previous.keyword()) {
+                case "for", "then", "as" -> !token.is(",");
+                case "do", "key" -> token.is("update");
+                case "distinct" -> token.is("from");
+                default -> false;
+            };
         }
 
         private void open() {

@@ -38,6 +38,9 @@ class SqlNamesTests {
     delete a1_0 from a a1_0 where a1_0.x like ? escape '!'                   | a              | a    |
     select a1_0.x from a a1_0 where a1_0.id=? for no key update of a1_0      | a              |      |
     insert into a (x) values (?) as tr on duplicate key update x=tr.x,y=tr.y | a              | a    |
+    SELECT b.x FROM a do JOIN b ON b.id = do.id                              | a b            |      |
+    UPDATE a do JOIN b ON b.id = do.id SET b.x = 1                           | a b            | a b  |
+    (SELECT x FROM a LIMIT 1) UNION DISTINCT SELECT x FROM b                 | a b            |      |
     SET search_path = a, b                                                   |                |      |
     SELECT nextval('a')                                                      |                |      | nextval()
     """)
