@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.txn.autoconfigure.http.TargetInstances;
 import java.sql.PreparedStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,6 +101,10 @@ class RepeatedCallsIT {
                             "distlock.txn.lock-wait=10s",
                             "distlock.txn.xa.enabled=" + name.equals("account")));
         }
+        // A callback joins only once its service has read the initiator's address from the registry.
+        Cluster.eventually(() -> assertThat(SERVICES.values())
+                .allMatch(service ->
+                        !service.getBean(TargetInstances.class).of("order").isEmpty()));
     }
 
     @AfterAll
@@ -172,6 +177,17 @@ class RepeatedCallsIT {
             assertThat(output).containsPattern("WARN.*Service '" + service + "' reports.*" + Pattern.quote(reason));
             assertThat(valueOf("item")).isZero();
         }
+    }
+
+    @Test
+    void statementThatWasPreparedBeforeACallWarnsUnderJta(CapturedOutput output) throws Exception {
+        Cluster.inTransaction(SERVICES.get("account"), () -> jdbc("account")
+                .execute("SELECT n FROM item", (PreparedStatement reused) -> {
+                    call("account", "stock", "a", () -> jdbc("stock").execute(TAKE));
+                    return reused.execute();
+                }));
+
+        assertThat(output).containsPattern("WARN.*in service 'account'.*Both use table 'item'");
     }
 
     @Test

@@ -177,6 +177,15 @@ public final class DatabaseWrites {
      * @param conflict explains why the statement may depend on a write to the same database, if it may
      */
     public void checkUse(Database database, Function<Write, Optional<String>> conflict) {
+        check(database, conflict, true);
+    }
+
+    /** As {@link #checkUse}, for a use that released versions accepted. */
+    public void warnOfUse(Database database, Function<Write, Optional<String>> conflict) {
+        check(database, conflict, false);
+    }
+
+    private void check(Database database, Function<Write, Optional<String>> conflict, boolean mayReject) {
         Role current = role;
         if (current == null
                 || current.mode() == Mode.IGNORE
@@ -198,6 +207,7 @@ public final class DatabaseWrites {
         others.forEach(write -> conflict.apply(write)
                 .ifPresent(reason -> report(
                         current,
+                        mayReject,
                         "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s"
                                 .formatted(
                                         describe(service, handler),
@@ -317,9 +327,9 @@ public final class DatabaseWrites {
                 .toList();
     }
 
-    private void report(Role current, String problem) {
+    private void report(Role current, boolean mayReject, String problem) {
         try {
-            current.policy().report(problem, REMEDY, current.mode() == Mode.REJECT);
+            current.policy().report(problem, REMEDY, mayReject && current.mode() == Mode.REJECT);
         } catch (RuntimeException e) {
             rejection = e.getMessage();
             transaction.setRollbackOnly(e);

@@ -86,7 +86,11 @@ final class EnlistedConnection {
         Object result = writes.call(method, arguments, () -> Invocations.forward(connection, method, arguments));
         return result instanceof Statement statement && owner.lockWaits().mayApply()
                 ? LockWaitStatement.wrap(
-                        method.getReturnType(), statement, handle, owner.lockWaits(), branch.lockWait())
+                        method.getReturnType(),
+                        statement,
+                        new LockWaitStatement.Owner(handle, () -> writes.beforeExecution(arguments)),
+                        owner.lockWaits(),
+                        branch.lockWait())
                 : result;
     }
 

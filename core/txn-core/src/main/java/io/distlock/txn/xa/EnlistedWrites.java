@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +52,18 @@ final class EnlistedWrites {
             return call.run();
         }
         return watch((Statement) Objects.requireNonNull(call.run()), effect);
+    }
+
+    /** A call can have written since the statement was prepared with these arguments. */
+    void beforeExecution(@Nullable Object @Nullable [] creation) {
+        if (writes != null && creation != null && creation[0] instanceof String sql) {
+            writes.warnOfUse(
+                    database,
+                    write -> write.isReadOnly()
+                            ? Optional.empty()
+                            : conflicts.find(
+                                    connection, sql, write.withoutReads().names()));
+        }
     }
 
     /** The driver's own API can write to any table. */

@@ -13,25 +13,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockWaitStatement implements InvocationHandler {
 
+    /** The connection that the application sees, and its check of each execution. */
+    record Owner(Connection handle, Runnable beforeExecution) {}
+
     private final Statement statement;
-    private final Connection handle;
+    private final Owner owner;
     private final LockWaits limits;
     private final ConnectionLockWait lockWait;
 
-    private LockWaitStatement(Statement statement, Connection handle, LockWaits limits, ConnectionLockWait lockWait) {
+    private LockWaitStatement(Statement statement, Owner owner, LockWaits limits, ConnectionLockWait lockWait) {
         this.statement = statement;
-        this.handle = handle;
+        this.owner = owner;
         this.limits = limits;
         this.lockWait = lockWait;
     }
 
     /** @param type the interface that the application asked for */
-    static Object wrap(
-            Class<?> type, Statement statement, Connection handle, LockWaits limits, ConnectionLockWait lockWait) {
+    static Object wrap(Class<?> type, Statement statement, Owner owner, LockWaits limits, ConnectionLockWait lockWait) {
         return Proxy.newProxyInstance(
                 LockWaitStatement.class.getClassLoader(),
                 new Class<?>[] {type},
-                new LockWaitStatement(statement, handle, limits, lockWait));
+                new LockWaitStatement(statement, owner, limits, lockWait));
     }
 
     @Override
@@ -42,9 +44,13 @@ final class LockWaitStatement implements InvocationHandler {
             return arguments != null && proxy == arguments[0];
         }
         if (method.getName().equals("getConnection")) {
-            return handle; // its statements are limited and tracked too
+            return owner.handle(); // its statements are limited and tracked too
         }
         Invocations.Call call = () -> Invocations.forward(statement, method, arguments);
-        return method.getName().startsWith("execute") ? limits.execute(lockWait, call) : call.run();
+        if (!method.getName().startsWith("execute")) {
+            return call.run();
+        }
+        owner.beforeExecution().run();
+        return limits.execute(lockWait, call);
     }
 }
