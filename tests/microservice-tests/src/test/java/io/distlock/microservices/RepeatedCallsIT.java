@@ -101,10 +101,12 @@ class RepeatedCallsIT {
                             "distlock.txn.lock-wait=10s",
                             "distlock.txn.xa.enabled=" + name.equals("account")));
         }
-        // A callback joins only once its service has read the initiator's address from the registry.
-        Cluster.eventually(() -> assertThat(SERVICES.values())
-                .allMatch(service ->
-                        !service.getBean(TargetInstances.class).of("order").isEmpty()));
+        // A call by address joins only once the caller has read that address from the registry.
+        for (ConfigurableApplicationContext caller : SERVICES.values()) {
+            TargetInstances known = caller.getBean(TargetInstances.class);
+            SERVICES.forEach((name, service) ->
+                    Cluster.eventually(() -> assertThat(known.of(name)).contains(Cluster.address(service))));
+        }
     }
 
     @AfterAll
