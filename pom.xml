@@ -547,6 +547,7 @@
               io.distlock.txn.autoconfigure.local,
               io.distlock.txn.autoconfigure.synchronization,
               io.distlock.txn.autoconfigure.testcontext,
+              io.distlock.txn.history,
               io.distlock.txn.job,
               io.distlock.txn.log,
               io.distlock.txn.tcc.codec,

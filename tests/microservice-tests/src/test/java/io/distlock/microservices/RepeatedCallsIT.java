@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.history.RecentOutcome;
 import java.sql.PreparedStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -431,6 +434,74 @@ class RepeatedCallsIT {
                     run(service, "b", "SELECT n FROM " + table);
                 }))
                 .hasStackTraceContaining("cannot see");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stock, account, true", "stock, account, false", "account, stock, true", "account, stock, false"})
+    void historyNamesTheIndirectlyCalledHandlerThatRefused(String middle, String last, boolean writes) {
+        assertThatThrownBy(() -> inTransaction(() -> call(
+                        "order",
+                        middle,
+                        "a",
+                        () -> call(middle, last, "b", () -> {
+                            jdbc(last).execute(writes ? TAKE : "SELECT n FROM item");
+                            throw new ResponseStatusException(HttpStatus.CONFLICT, "Sold out");
+                        }))))
+                .isInstanceOf(HttpServerErrorException.class);
+
+        Failure failure = latestOutcome("order").failure();
+        assertThat(List.of(failure.service(), failure.handler())).containsExactly(last, "POST /b");
+        assertThat(failure.cause()).startsWith("ResponseStatusException: Sold out");
+    }
+
+    @Test
+    void historyKeepsTheMessageOfOtherExceptionsInTheirService() {
+        assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "a", () -> {
+                    jdbc("stock").execute(TAKE);
+                    throw new IllegalArgumentException("private data");
+                })))
+                .isInstanceOf(HttpServerErrorException.class);
+
+        assertThat(latestOutcome("order").failure().cause())
+                .startsWith("IllegalArgumentException;")
+                .doesNotContain("private data");
+        assertThat(latestOutcome("stock").failure().cause()).contains("private data");
+        assertThat(latestOutcome("stock").id()).isEqualTo(latestOutcome("order").id());
+    }
+
+    @Test
+    void historyDoesNotBlameALookupWhoseErrorWasHandled() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    var unused = catchThrowable(() -> call("order", "stock", "a", () -> {
+                        throw new ResponseStatusException(HttpStatus.NOT_FOUND);
+                    }));
+                    run("account", "a", TAKE);
+                    throw new IllegalStateException("Over the limit");
+                }))
+                .hasMessage("Over the limit");
+
+        assertThat(latestOutcome("order").failure().service()).isEqualTo("order");
+    }
+
+    @Test
+    void historyOmitsAnOrdinaryRollbackUnderJta() {
+        List<RecentOutcome> before = history("account");
+
+        new TransactionTemplate(SERVICES.get("account").getBean(PlatformTransactionManager.class))
+                .executeWithoutResult(status -> {
+                    jdbc("account").execute(TAKE);
+                    status.setRollbackOnly();
+                });
+
+        assertThat(history("account")).isEqualTo(before);
+    }
+
+    private static RecentOutcome latestOutcome(String service) {
+        return history(service).get(0);
+    }
+
+    private static List<RecentOutcome> history(String service) {
+        return SERVICES.get(service).getBean(TransactionEngines.class).history().newestFirst();
     }
 
     private static void fail(String how) {

@@ -4,7 +4,9 @@ import io.distlock.spring.ProcessName;
 import io.distlock.spring.settings.ConditionalOnSwitch;
 import io.distlock.spring.settings.DurationBindingConfiguration;
 import io.distlock.txn.engine.TransactionListener;
+import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.spi.TransactionParticipant;
+import java.time.InstantSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -44,7 +46,11 @@ public final class DistributedTransactionAutoConfiguration {
                         ProcessName.of(environment),
                         environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                                 && Runtime.version().feature() >= 21,
-                        new EngineAssembly.Contributions(participants, sources, listeners, customizers)),
+                        new EngineAssembly.Contributions(participants, sources, listeners, customizers),
+                        new OutcomeHistory(
+                                LogScope.serviceName(environment).orElse("application"),
+                                InstantSource.system(),
+                                System::nanoTime)),
                 properties.shutdownTimeout());
     }
 

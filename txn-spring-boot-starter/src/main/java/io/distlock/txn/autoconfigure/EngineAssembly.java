@@ -8,6 +8,7 @@ import io.distlock.txn.engine.ParticipantCalls;
 import io.distlock.txn.engine.ProtocolProbe;
 import io.distlock.txn.engine.TransactionEngine;
 import io.distlock.txn.engine.TransactionListener;
+import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.recovery.Recovery;
 import io.distlock.txn.recovery.RecoveryOptions;
 import io.distlock.txn.recovery.Resolver;
@@ -30,13 +31,16 @@ final class EngineAssembly {
     private final String process;
     private final boolean virtualThreads;
     private final Contributions contributions;
+    private final OutcomeHistory history;
 
     EngineAssembly(
             DecisionLogs logs,
             DistributedTransactionProperties properties,
             String process,
             boolean virtualThreads,
-            Contributions contributions) {
+            Contributions contributions,
+            OutcomeHistory history) {
+        this.history = history;
         this.logs = logs;
         this.properties = properties;
         this.process = process;
@@ -53,6 +57,10 @@ final class EngineAssembly {
 
     DecisionLogs logs() {
         return logs;
+    }
+
+    OutcomeHistory history() {
+        return history;
     }
 
     String process() {
@@ -151,6 +159,7 @@ final class EngineAssembly {
         List<TransactionListener> listeners =
                 new ArrayList<>(contributions.listeners().orderedStream().toList());
         listeners.add(new TransactionLog());
+        listeners.add(history);
         for (TransactionEngineCustomizer customizer : customizers) {
             customizer.listener(name).ifPresent(listeners::add);
         }

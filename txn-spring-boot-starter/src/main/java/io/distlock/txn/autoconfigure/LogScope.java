@@ -18,12 +18,16 @@ public enum LogScope {
         if (this == SHARED) {
             return Optional.empty();
         }
-        return Optional.of(Stream.of("distlock.txn.http.service", "spring.application.name")
-                .map(property -> environment.getProperty(property, ""))
-                .filter(name -> !name.isBlank())
-                .findFirst()
+        return Optional.of(serviceName(environment)
                 .orElseThrow(() -> new TransactionConfigurationException(
                         "distlock.txn.log.scope is 'service', but this service has no name",
                         "Set spring.application.name or distlock.txn.http.service.")));
+    }
+
+    static Optional<String> serviceName(Environment environment) {
+        return Stream.of("distlock.txn.http.service", "spring.application.name")
+                .map(property -> environment.getProperty(property, ""))
+                .filter(name -> !name.isBlank())
+                .findFirst();
     }
 }

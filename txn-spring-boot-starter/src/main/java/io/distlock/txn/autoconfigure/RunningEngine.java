@@ -5,6 +5,7 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionEngine;
 import io.distlock.txn.engine.TransactionReport;
 import io.distlock.txn.recovery.Recovery;
@@ -132,6 +133,7 @@ public final class RunningEngine {
         List<Scope> scopes = new ArrayList<>();
         scopes.add(engine.bind(transaction));
         customizers.forEach(customizer -> scopes.add(customizer.scope(transaction)));
+        TransactionDetails.of(transaction).captureTraceId(); // without a request, the trace begins with these scopes
         return () -> {
             for (int i = scopes.size() - 1; i >= 0; i--) {
                 scopes.get(i).close();

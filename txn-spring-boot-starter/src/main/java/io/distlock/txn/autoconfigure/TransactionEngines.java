@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.spring.EngineLifecycle;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.history.OutcomeHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,11 @@ public final class TransactionEngines extends EngineLifecycle<RunningEngine> imp
     /** The engines that were started. */
     public List<RunningEngine> started() {
         return List.copyOf(enginesWithWork());
+    }
+
+    /** The recent outcomes of all engines. */
+    public OutcomeHistory history() {
+        return assembly.history();
     }
 
     /** What this process calls itself in the log. */

@@ -58,6 +58,11 @@ final class TransactionListeners implements TransactionListener {
     }
 
     @Override
+    public void returned(Transaction transaction, Outcome outcome) {
+        tell(listener -> listener.returned(transaction, outcome));
+    }
+
+    @Override
     public void completed(Transaction transaction, Outcome outcome) {
         tell(listener -> listener.completed(transaction, outcome));
     }

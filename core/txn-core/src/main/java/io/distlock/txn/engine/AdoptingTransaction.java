@@ -31,6 +31,9 @@ public interface AdoptingTransaction extends Transaction {
     /** The databases that this process and the services before and after it have written to. */
     DatabaseWrites writes();
 
+    /** What explains the outcome to an operator. */
+    TransactionDetails details();
+
     /** Counts the branches that are open or prepared, apart from a local transaction. */
     int pendingBranches();
 

@@ -93,8 +93,10 @@ public final class DatabaseWrites {
      *
      * @param rejection why the called service, or one that it called, rejected work
      * @param undone describes the calls that reported success, although all their writes were rolled back
+     * @param failure where the call failed, in the called service or one that it called
      */
-    public record Summary(Mode mode, List<Write> writes, Optional<String> rejection, List<String> undone) {
+    public record Summary(
+            Mode mode, List<Write> writes, Optional<String> rejection, List<String> undone, Optional<Failure> failure) {
 
         public Summary {
             writes = List.copyOf(writes);
@@ -229,7 +231,8 @@ public final class DatabaseWrites {
                     current.mode(),
                     current.mode() == Mode.IGNORE ? List.of() : all.toList(),
                     Optional.empty(),
-                    List.of());
+                    List.of(),
+                    Optional.empty());
         });
     }
 
@@ -281,15 +284,15 @@ public final class DatabaseWrites {
     }
 
     /** Describes an incoming call to its caller, after its vote; empty if there is nothing to report. */
-    public Optional<Summary> forResponse() {
+    public Optional<Summary> forResponse(Optional<Failure> failure) {
         Role current = role;
         List<Write> written = finalWrites;
         boolean counts = transaction.rollbackCause().isEmpty();
         List<Write> writes = written != null && counts ? written : List.of();
-        return current == null || (writes.isEmpty() && rejection == null && undone.isEmpty())
+        return current == null || (writes.isEmpty() && rejection == null && undone.isEmpty() && failure.isEmpty())
                 ? Optional.empty()
-                : Optional.of(
-                        new Summary(current.mode(), writes, rejection(), counts ? List.copyOf(undone) : List.of()));
+                : Optional.of(new Summary(
+                        current.mode(), writes, rejection(), counts ? List.copyOf(undone) : List.of(), failure));
     }
 
     private List<Write> ownWrites(Role current, boolean byCaller) {

@@ -48,6 +48,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final long begunNanos;
     private final Instant since;
     private final DatabaseWrites writes = new DatabaseWrites(this);
+    private final TransactionDetails details = new TransactionDetails();
     private final BranchCounter numbers = new BranchCounter(); // guarded by the protocol
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
     private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
@@ -127,6 +128,11 @@ final class EngineTransaction implements AdoptingTransaction {
     }
 
     @Override
+    public TransactionDetails details() {
+        return details;
+    }
+
+    @Override
     public boolean spansServices() {
         return spansServices;
     }
@@ -162,6 +168,7 @@ final class EngineTransaction implements AdoptingTransaction {
             protocol.enlistLocal();
             numbers.next();
             local = branch;
+            details.setLocalDatabase(branch.name());
         }
     }
 
@@ -241,7 +248,9 @@ final class EngineTransaction implements AdoptingTransaction {
         caller.enter();
         try {
             end(caller, event);
-            return await();
+            Outcome outcome = await();
+            setup.listener().returned(this, outcome);
+            return outcome;
         } finally {
             caller.leave();
         }

@@ -44,6 +44,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final LongSupplier nanoTime;
     private final long begunNanos;
     private final DatabaseWrites writes = new DatabaseWrites(this);
+    private final TransactionDetails details = new TransactionDetails();
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
     private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
@@ -184,6 +185,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     @Override
     public DatabaseWrites writes() {
         return writes;
+    }
+
+    @Override
+    public TransactionDetails details() {
+        return details;
     }
 
     @Override

@@ -42,6 +42,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     // never starts again, so that no incarnation uses a number twice
     private final AtomicLong sequence = new AtomicLong();
     private volatile boolean closed;
+    private volatile String lastIncarnation = "";
 
     public TransactionEngine(EngineSetup setup) {
         this.setup = setup;
@@ -80,6 +81,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     private EngineTransaction begin(Incarnation incarnation, TransactionOptions options) {
         TransactionId id = new TransactionId(incarnation.log(), incarnation.id(), sequence.incrementAndGet());
         EngineTransaction transaction = new EngineTransaction(id, options, setup, collected, warnings);
+        lastIncarnation = id.incarnation();
         open.put(id, transaction);
         unsettled.incrementAndGet();
         transaction.whenSettled(unsettled::decrementAndGet);
@@ -139,6 +141,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
         try (Scope scope = bind(transaction)) {
             result = work.call();
         } catch (Throwable e) {
+            TransactionDetails.of(transaction).setException(e);
             if (transaction.rollback() instanceof Outcome.Mixed mixed) {
                 e.addSuppressed(heuristic(transaction, mixed));
             }
@@ -156,6 +159,16 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     /** Whether the transaction is open, or its record has still to be removed from the log. */
     public boolean isOpen(TransactionId transaction) {
         return open.containsKey(transaction) || collected.contains(transaction);
+    }
+
+    /** Returns an open transaction of this process. */
+    public Optional<Transaction> find(TransactionId transaction) {
+        return Optional.ofNullable(open.get(transaction));
+    }
+
+    /** Whether the transaction is open here, or began during this engine's latest session with the log. */
+    public boolean hasBegun(TransactionId transaction) {
+        return isOpen(transaction) || transaction.incarnation().equals(lastIncarnation);
     }
 
     /** How many transactions are open. */

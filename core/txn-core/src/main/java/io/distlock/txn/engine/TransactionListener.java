@@ -36,6 +36,9 @@ public interface TransactionListener {
     /** The caller has been told, or is about to be. */
     default void announced(Transaction transaction, Outcome outcome) {}
 
+    /** The thread that ended the transaction stops waiting. The outcome can still be in doubt, and acknowledgements can be missing. */
+    default void returned(Transaction transaction, Outcome outcome) {}
+
     /** Every branch has acknowledged. */
     default void completed(Transaction transaction, Outcome outcome) {}
 

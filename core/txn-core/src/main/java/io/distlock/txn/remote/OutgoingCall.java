@@ -4,11 +4,14 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +24,7 @@ public final class OutgoingCall {
     private final BranchId branch;
     private final CallContext context;
     private final RemoteKeys keys;
+    private volatile @Nullable Failure reported;
 
     OutgoingCall(AdoptingTransaction transaction, BranchId branch, CallContext context, RemoteKeys keys) {
         this.transaction = transaction;
@@ -68,9 +72,13 @@ public final class OutgoingCall {
             summary.ifPresent(transaction.writes()::called);
             String cause = reportRejection(summary);
             if (votes.get(0).vote() == Vote.ROLLBACK) {
-                transaction.setRollbackOnly(
+                var votedNo =
                         new TransactionRolledBackException("Service '%s' voted to roll back branch %s after %s. %s"
-                                .formatted(context.audience(), branch, exchange.get(), cause)));
+                                .formatted(context.audience(), branch, exchange.get(), cause));
+                transaction.details().callFailed(failure("It voted to roll back"), votedNo);
+                transaction.setRollbackOnly(votedNo);
+            } else if (reported != null) {
+                transaction.details().callFailed(reported);
             }
             transaction.answered(branch, votes);
         } else if (read instanceof CallAnswer.Read.Refused refused) {
@@ -94,15 +102,28 @@ public final class OutgoingCall {
 
     /** There was no response, or one without a vote. The branch rolls back in the background. */
     public void failed(Throwable cause) {
+        transaction.details().callFailed(failure("No vote was received"), cause);
         transaction.failed(branch, cause);
     }
 
     /** The response has a vote that must not count. The branch rolls back. */
     public void discarded(Throwable cause) {
+        transaction.details().callFailed(failure("It returned an error"), cause);
         transaction.discarded(branch, cause);
     }
 
+    /** Prefers what the service has reported, which can name a service that it called. */
+    private Failure failure(String cause) {
+        return Objects.requireNonNullElseGet(
+                reported,
+                () -> new Failure(
+                        context.audience(),
+                        transaction.details().request(branch.branch()).orElse(""),
+                        cause));
+    }
+
     private String reportRejection(Optional<DatabaseWrites.Summary> summary) {
+        reported = summary.flatMap(DatabaseWrites.Summary::failure).orElse(null);
         Optional<String> rejection = summary.flatMap(DatabaseWrites.Summary::rejection);
         rejection.ifPresent(reason -> {
             log.warn("Service '{}' reports for branch {}: {}", context.audience(), branch, reason);

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
@@ -81,7 +82,22 @@ public final class RemoteBranch {
 
     /** Value of the header {@link RemoteHeaders#WRITES} for the response, after {@link #finish}. */
     public Optional<String> writesHeader() {
-        return transaction.writes().forResponse().map(summary -> WritesHeader.RESPONSE.write(keys, context, summary));
+        return writesHeader("");
+    }
+
+    /** As {@link #writesHeader()}, with a cause that the callers may see; empty if the call succeeded. */
+    public Optional<String> writesHeader(String cause) {
+        Optional<Failure> failure = cause.isEmpty()
+                ? Optional.empty()
+                : transaction
+                        .details()
+                        .failedCall(transaction.rollbackCause())
+                        .or(() -> Optional.of(new Failure(
+                                context.audience(), transaction.options().name(), cause)));
+        return transaction
+                .writes()
+                .forResponse(failure)
+                .map(summary -> WritesHeader.RESPONSE.write(keys, context, summary));
     }
 
     /** The work failed: the vote will be no. */

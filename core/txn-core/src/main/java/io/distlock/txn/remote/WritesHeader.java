@@ -6,6 +6,7 @@ import io.distlock.txn.Printable;
 import io.distlock.txn.engine.DatabaseWrites.Mode;
 import io.distlock.txn.engine.DatabaseWrites.Summary;
 import io.distlock.txn.engine.DatabaseWrites.Write;
+import io.distlock.txn.engine.Failure;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -33,16 +34,20 @@ enum WritesHeader {
 
     private static final int REJECTION_LENGTH_MAX = 1024;
     private static final int WRITE_FIELDS = 4;
+    private static final int FAILURE_FIELDS = 3;
+    private static final int FAILURE_FIELD_LENGTH_MAX = 400;
 
-    /** Earlier releases read these two entries as writes to no database, and drop their content when they pass them on. */
+    /** Earlier releases read these entries as writes to no database, and drop their content when they pass them on. */
     private static final String NAMES = "@@@T";
 
     private static final String UNDONE = "@@@U";
+    private static final String FAILURE = "@@@F";
 
     /** If the content is too long, it leaves out names first, which only makes the check stricter, and then the last writes. */
     String write(RemoteKeys keys, CallContext call, Summary summary) {
-        String rejection =
-                summary.rejection().map(text -> ";r=" + encodeRejection(text)).orElse("");
+        String rejection = summary.rejection()
+                .map(text -> ";r=" + encode(text, REJECTION_LENGTH_MAX))
+                .orElse("");
         String writes = entries(summary, CONTENT_LENGTH_MAX - rejection.length());
         String mode = summary.mode().name().toLowerCase(Locale.ROOT);
         return SignedHeader.WRITES.write(keys, "n=" + call.nonce() + ";m=" + mode + ";w=" + writes + rejection, name());
@@ -65,7 +70,8 @@ enum WritesHeader {
                     Optional.ofNullable(fields.group("r")).map(WritesHeader::decode),
                     entries.stream()
                             .flatMap(entry -> contentOf(entry, UNDONE).stream())
-                            .toList()));
+                            .toList(),
+                    entries.stream().flatMap(entry -> failureOf(entry).stream()).findFirst()));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
@@ -102,7 +108,26 @@ enum WritesHeader {
                 all.add(entry);
             }
         }
+        summary.failure()
+                .map(WritesHeader::entryOf)
+                .filter(entry -> all.length() + entry.length() < lengthMax)
+                .ifPresent(all::add);
         return all.toString();
+    }
+
+    /** The parts of a failure contain no line breaks. */
+    private static String entryOf(Failure failure) {
+        return Stream.of(failure.service(), failure.handler(), failure.cause())
+                .map(part -> encode(part, FAILURE_FIELD_LENGTH_MAX))
+                .collect(Collectors.joining(encode("\n"), FAILURE, ""));
+    }
+
+    private static Optional<Failure> failureOf(String entry) {
+        return Optional.of(entry)
+                .filter(any -> entry.startsWith(FAILURE))
+                .map(any -> entry.substring(FAILURE.length()).split(encode("\n"), -1))
+                .filter(parts -> parts.length == FAILURE_FIELDS)
+                .map(parts -> new Failure(decode(parts[0]), decode(parts[1]), decode(parts[2])));
     }
 
     private static List<Write> writes(List<String> entries) {
@@ -126,11 +151,11 @@ enum WritesHeader {
         return entry.startsWith(prefix) ? Optional.of(decode(entry.substring(prefix.length()))) : Optional.empty();
     }
 
-    private static String encodeRejection(String text) {
+    private static String encode(String text, int lengthMax) {
         String encoded = encode(text);
-        return encoded.length() <= REJECTION_LENGTH_MAX
+        return encoded.length() <= lengthMax
                 ? encoded
-                : encoded.substring(0, REJECTION_LENGTH_MAX).replaceFirst("%.?$", "");
+                : encoded.substring(0, lengthMax).replaceFirst("%.?$", "");
     }
 
     private static String encode(String text) {

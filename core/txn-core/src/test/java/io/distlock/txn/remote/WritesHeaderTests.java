@@ -6,6 +6,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.DatabaseWrites.Mode;
 import io.distlock.txn.engine.DatabaseWrites.Summary;
 import io.distlock.txn.engine.DatabaseWrites.Write;
+import io.distlock.txn.engine.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,8 @@ class WritesHeaderTests {
                     new Write("b2", "stock", "", false, Optional.empty()),
                     new Write("c3", "stock", "", false, Optional.of(Set.of()))),
             Optional.of("POST /caf\u00e9/{id} is rejected"),
-            List.of("POST /a,b in service 'stock'"));
+            List.of("POST /a,b in service 'stock'"),
+            Optional.of(new Failure("stock", "POST /a,b@c", "Sold out\n%0A;")));
 
     @Test
     void summaryIsReadAsItWasWritten() {
@@ -52,7 +54,9 @@ class WritesHeaderTests {
                 .mapToObj(number -> new Write("a1", "stock", "POST /items/" + number, false, Optional.empty()))
                 .toList();
         String header = WritesHeader.RESPONSE.write(
-                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.of("/".repeat(1000)), List.of()));
+                Clocks.KEYS,
+                CALL,
+                new Summary(Mode.WARN, writes, Optional.of("/".repeat(1000)), List.of(), SUMMARY.failure()));
 
         Summary read =
                 WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)).orElseThrow();
@@ -107,7 +111,7 @@ class WritesHeaderTests {
 
     private static List<Write> transfer(List<Write> writes) {
         String header = WritesHeader.REQUEST.write(
-                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.empty(), List.of()));
+                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.empty(), List.of(), Optional.empty()));
         return WritesHeader.REQUEST
                 .read(Clocks.KEYS, CALL, List.of(header))
                 .orElseThrow()

@@ -5,6 +5,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import java.time.Duration;
 import java.time.InstantSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -18,6 +19,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** Auto-configuration of the endpoint {@code transactions}. */
 @AutoConfiguration(after = DistributedTransactionAutoConfiguration.class)
@@ -26,6 +28,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(TransactionEngines.class)
 @EnableConfigurationProperties(TransactionsEndpointProperties.class)
 public final class DistributedTransactionEndpointAutoConfiguration {
+
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(4);
 
     @Bean
     @ConditionalOnMissingBean
@@ -40,11 +44,15 @@ public final class DistributedTransactionEndpointAutoConfiguration {
         SchemaInitialization branchTable = SchemaInitialization.of(
                 environment, "distlock.txn.tcc.initialize-schema", SchemaInitialization.EMBEDDED);
         String readOnly = ReadOnlyEndpoint.hint("transactions", "POST", access);
+        SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("distlock-txn-endpoint-");
+        threads.setDaemon(true);
         return new TransactionsEndpoint(
                 new TransactionQueries(
                         engines,
                         new BranchArguments(
                                 properties, sanitizers.orderedStream().toList()),
+                        new TransactionDescriptions(engines, sources::orderedStream),
+                        new BoundedQueries(threads, QUERY_TIMEOUT, System::nanoTime),
                         readOnly),
                 new ForcedResolutions(InstantSource.system()),
                 new LostLogResolution(sources::orderedStream, branchTable == SchemaInitialization.ALWAYS),

@@ -7,13 +7,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
- * Transactions that have not ended, as far as this process can see them.
+ * The unfinished transactions that this process can see, and its recent outcomes.
  *
- * @param errors what could not be asked, by log or participant
+ * @param service the name of this service
+ * @param errors why a log or participant could not be queried
  * @param partial whether transactions or branches may be missing, because of the limit or an error
- * @param readOnly what it needs to resolve one; null where it is allowed
+ * @param readOnly how to enable write operations; null if they are enabled
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record TransactionList(
-        List<TransactionView> transactions, Map<String, String> errors, boolean partial, @Nullable String readOnly)
+        String service,
+        List<TransactionView> transactions,
+        List<OutcomeView> recent,
+        Map<String, String> errors,
+        boolean partial,
+        @Nullable String readOnly)
         implements OperationResponseBody {}

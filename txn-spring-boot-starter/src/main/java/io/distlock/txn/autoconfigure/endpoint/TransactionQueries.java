@@ -3,9 +3,9 @@ package io.distlock.txn.autoconfigure.endpoint;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.endpoint.BoundedQueries.Query;
 import io.distlock.txn.engine.TransactionReport;
 import io.distlock.txn.messaging.PendingMessages;
 import io.distlock.txn.recovery.BranchFailure;
@@ -14,10 +14,14 @@ import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.Owner;
 import io.distlock.txn.spi.TransactionParticipant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -31,67 +35,83 @@ final class TransactionQueries {
 
     private final TransactionEngines engines;
     private final BranchArguments arguments;
+    private final TransactionDescriptions descriptions;
+    private final BoundedQueries queries;
     private final @Nullable String readOnly;
 
     /** @param readOnly what it needs to resolve a transaction; null where it is allowed */
-    TransactionQueries(TransactionEngines engines, BranchArguments arguments, @Nullable String readOnly) {
+    TransactionQueries(
+            TransactionEngines engines,
+            BranchArguments arguments,
+            TransactionDescriptions descriptions,
+            BoundedQueries queries,
+            @Nullable String readOnly) {
+        this.descriptions = descriptions;
+        this.queries = queries;
         this.arguments = arguments;
         this.engines = engines;
         this.readOnly = readOnly;
     }
 
-    /** What is open here, decided in the logs, or in doubt at the participants of this process. */
-    TransactionList list(int limit) {
+    /** Lists what is open here, decided in the logs or prepared in this service, and the recent outcomes. */
+    TransactionList list(int limit, TextFilter filter) {
+        int fetched = filter.isEmpty() ? limit : IN_DOUBT_MAX;
+        Map<RunningEngine, Query<Decisions>> logs = new LinkedHashMap<>();
+        engines.started()
+                .forEach(engine -> logs.put(engine, queries.start(engine.name(), () -> decisions(engine, fetched))));
+        Map<String, Query<Branches>> participants = startOnParticipants(
+                participant -> participant.inDoubt(fetched + 1), messages -> messages.pending(fetched + 1));
+
         Map<String, String> errors = new LinkedHashMap<>();
-        Map<String, TransactionView> found = new LinkedHashMap<>();
+        Map<String, TransactionView> found = openTransactions();
         boolean partial = false;
-        for (RunningEngine engine : engines.started()) {
-            for (TransactionReport report : engine.engine().reports()) {
-                found.put(report.id().toString(), TransactionView.of(engine.name(), report));
-            }
-            try {
-                partial |= decisions(engine, limit, found);
-            } catch (DecisionLogException e) {
-                errors.put(engine.name(), String.valueOf(e.getMessage()));
-            }
-            partial |= inDoubt(engine, participant -> participant.inDoubt(limit + 1), found, errors) > limit;
+        for (Map.Entry<RunningEngine, Query<Decisions>> log : logs.entrySet()) {
+            Decisions decisions = log.getValue().await(errors).orElse(new Decisions(List.of(), true));
+            decisions
+                    .records()
+                    .forEach(record -> add(found, record, log.getKey().name()));
+            partial |= decisions.hasMore();
         }
-        // Last, so that a backlog of messages cannot push transactions that hold locks out of the list.
-        engines.started().stream()
-                .findFirst()
-                .ifPresent(engine -> pending(engine, messages -> messages.pending(limit + 1), found, errors));
+        partial |= addBranches(participants, engines.nameOf(""), found, errors) > fetched;
+        List<TransactionView> matching = descriptions.addTo(found.values()).stream()
+                .map(this::withLocalState)
+                .filter(filter::matches)
+                .sorted(Comparator.comparing((TransactionView view) -> !filter.equalsKey(view.key()))
+                        .thenComparing(view -> !view.holdsLocks()))
+                .toList();
         return new TransactionList(
-                found.values().stream().limit(limit).map(this::withLocalState).toList(),
+                engines.history().service(),
+                matching.stream().limit(limit).toList(),
+                recent(limit, filter),
                 errors,
-                partial || found.size() > limit || !errors.isEmpty(),
+                partial || matching.size() > limit || !errors.isEmpty(),
                 readOnly);
     }
 
-    /** Returns one transaction; empty if neither its log nor this process knows it, as after its completion. */
-    Optional<TransactionView> find(TransactionId id, SecurityContext security) {
-        Optional<DecidingLog> deciding = logOf(id);
-        RunningEngine engine = deciding.map(DecidingLog::engine).orElseGet(this::defaultEngine);
-        String log = engine.name();
-        Map<String, TransactionView> found = new LinkedHashMap<>();
-        engine.engine().reports().stream()
-                .filter(report -> report.id().equals(id))
-                .forEach(report -> found.put(id.toString(), TransactionView.of(log, report)));
-        deciding.flatMap(source -> decisionIfAvailable(source, id)).ifPresent(record -> add(found, record, log));
-        // The first query finds old branches in any page order; the second starts at this transaction, behind any
-        // backlog.
-        inDoubt(engine, participant -> participant.inDoubt(IN_DOUBT_MAX), found, new LinkedHashMap<>());
-        if (found.values().stream().mapToInt(view -> view.branches().size()).sum() >= IN_DOUBT_MAX) {
-            inDoubt(
-                    engine,
-                    participant -> participant.inDoubt(
-                            id.log(), Optional.of(new BranchId(id, "0", participant.name())), IN_DOUBT_MAX),
-                    found,
-                    new LinkedHashMap<>());
-        }
-        pending(engine, messages -> messages.pendingOf(id), found, new LinkedHashMap<>());
+    /**
+     * Returns one transaction; empty if neither its log nor this process knows it, as after its completion.
+     *
+     * @param errors receives the components that could not be queried
+     */
+    Optional<TransactionView> find(TransactionId id, SecurityContext security, Map<String, String> errors) {
+        Query<Lookup> log = queries.start("decision log", () -> {
+            Optional<DecidingLog> deciding = logOf(id);
+            return new Lookup(
+                    deciding.map(DecidingLog::engine).orElseGet(this::defaultEngine),
+                    deciding.flatMap(source -> decisionIfAvailable(source, id)));
+        });
+        Map<String, Query<Branches>> participants =
+                startOnParticipants(participant -> inDoubtAround(id, participant), messages -> messages.pendingOf(id));
+
+        Map<String, TransactionView> found = openTransactions();
+        Lookup lookup = log.await(errors).orElseGet(() -> new Lookup(defaultEngine(), Optional.empty()));
+        RunningEngine engine = lookup.engine();
+        lookup.decision().ifPresent(record -> add(found, record, engine.name()));
+        addBranches(participants, engine.name(), found, errors);
         return Optional.ofNullable(found.get(id.toString()))
-                .map(this::withLocalState)
+                .map(view -> withLocalState(descriptions.addTo(List.of(view)).get(0)))
                 .map(view -> view.mapBranches(branch -> ForcedResolutions.settlementOf(engine, branch.participant())
+                        .filter(source -> !errors.containsKey(branch.participant()))
                         .map(source -> arguments.addTo(branch, branch.id(id), source, security))
                         .orElse(branch)));
     }
@@ -159,63 +179,108 @@ final class TransactionQueries {
                 .orElse(view);
     }
 
-    /** Returns whether the log may have more decisions. */
-    private static boolean decisions(RunningEngine engine, int limit, Map<String, TransactionView> found) {
+    private List<OutcomeView> recent(int limit, TextFilter filter) {
+        return engines.history().newestFirst().stream()
+                .map(OutcomeView::of)
+                .filter(filter::matches)
+                .sorted(Comparator.comparing(view -> !filter.equalsKey(view.businessKey())))
+                .limit(limit)
+                .toList();
+    }
+
+    private Map<String, TransactionView> openTransactions() {
+        Map<String, TransactionView> found = new LinkedHashMap<>();
+        for (RunningEngine engine : engines.started()) {
+            for (TransactionReport report : engine.engine().reports()) {
+                found.put(report.id().toString(), TransactionView.of(engine.name(), report));
+            }
+        }
+        return found;
+    }
+
+    private static Decisions decisions(RunningEngine engine, int limit) {
         List<Owner> owners = LogAnswers.await(engine.name(), engine.log().owners(OWNERS_MAX));
-        boolean partial = owners.size() >= OWNERS_MAX;
-        int left = limit;
+        boolean hasMore = owners.size() >= OWNERS_MAX;
+        List<DecisionRecord> records = new ArrayList<>();
         for (Owner owner : owners) {
-            if (left <= 0) {
-                return true;
+            if (records.size() >= limit) {
+                return new Decisions(records, true);
             }
             DecisionPage page = LogAnswers.await(
-                    engine.name(), engine.log().decisions(owner.incarnation(), Optional.empty(), left));
-            page.records().forEach(record -> add(found, record, engine.name()));
-            left -= page.records().size();
-            partial |= page.next().isPresent();
+                    engine.name(),
+                    engine.log().decisions(owner.incarnation(), Optional.empty(), limit - records.size()));
+            records.addAll(page.records());
+            hasMore |= page.next().isPresent();
         }
-        return partial;
+        return new Decisions(records, hasMore);
+    }
+
+    /** The first query finds old branches in any page order. The second starts at this transaction, behind any backlog. */
+    private static List<InDoubtBranch> inDoubtAround(TransactionId id, TransactionParticipant participant)
+            throws Exception {
+        List<InDoubtBranch> branches = new ArrayList<>(participant.inDoubt(IN_DOUBT_MAX));
+        if (branches.size() >= IN_DOUBT_MAX) {
+            branches.addAll(participant.inDoubt(
+                    id.log(), Optional.of(new BranchId(id, "0", participant.name())), IN_DOUBT_MAX));
+        }
+        return branches;
+    }
+
+    /** All engines have the same participants. Those that share a store are queried in turn, to spare the application's pool. */
+    private Map<String, Query<Branches>> startOnParticipants(InDoubtQuery inDoubt, PendingQuery pending) {
+        Map<String, Query<Branches>> started = new LinkedHashMap<>();
+        Map<Object, ReentrantLock> stores = new HashMap<>();
+        engines.started().stream()
+                .limit(1)
+                .flatMap(engine -> engine.participants().stream())
+                .forEach(participant -> {
+                    ReentrantLock store = stores.computeIfAbsent(participant.branchStore(), any -> new ReentrantLock());
+                    started.put(participant.name(), queries.start(participant.name(), () -> {
+                        store.lock();
+                        try {
+                            return new Branches(
+                                    inDoubt.run(participant),
+                                    participant.manualSettlement().orElse(null) instanceof PendingMessages messages
+                                            ? pending.run(messages)
+                                            : List.of());
+                        } finally {
+                            store.unlock();
+                        }
+                    }));
+                });
+        return started;
     }
 
     /** Returns the largest number of branches that one participant listed. */
-    private static int inDoubt(
-            RunningEngine engine, InDoubtQuery query, Map<String, TransactionView> found, Map<String, String> errors) {
-        int largest = 0;
-        for (TransactionParticipant participant : engine.participants()) {
-            try {
-                List<InDoubtBranch> branches = query.run(participant);
-                branches.forEach(branch -> add(found, branch, engine.name()));
-                largest = Math.max(largest, branches.size());
-            } catch (Exception e) {
-                errors.put(participant.name(), OutsideText.of(e));
-                if (e instanceof InterruptedException) {
-                    Thread.currentThread().interrupt();
-                    break;
-                }
-            }
-        }
-        return largest;
+    private int addBranches(
+            Map<String, Query<Branches>> participants,
+            String log,
+            Map<String, TransactionView> found,
+            Map<String, String> errors) {
+        List<Branches> results = new ArrayList<>();
+        participants.forEach((name, query) -> results.add(query.await(errors).orElseGet(() -> lastKnown(name))));
+        results.forEach(result -> result.inDoubt().forEach(branch -> add(found, branch, log)));
+        // Last, so that a backlog of messages cannot push other transactions out of the list.
+        results.forEach(result -> result.messages()
+                .forEach(pending -> merge(
+                        found,
+                        pending.branch().transaction(),
+                        () -> TransactionView.of(log, pending),
+                        view -> view.with(pending))));
+        return results.stream()
+                .mapToInt(result ->
+                        Math.max(result.inDoubt().size(), result.messages().size()))
+                .max()
+                .orElse(0);
     }
 
-    private static void pending(
-            RunningEngine engine, PendingQuery query, Map<String, TransactionView> found, Map<String, String> errors) {
-        for (TransactionParticipant participant : engine.participants()) {
-            try {
-                if (participant.manualSettlement().orElse(null) instanceof PendingMessages messages) {
-                    query.run(messages)
-                            .forEach(pending -> merge(
-                                    found,
-                                    pending.branch().transaction(),
-                                    () -> TransactionView.of(engine.name(), pending),
-                                    view -> view.with(pending)));
-                }
-            } catch (Exception e) {
-                errors.put(participant.name(), OutsideText.of(e));
-                if (e instanceof InterruptedException) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
+    private Branches lastKnown(String participant) {
+        return new Branches(
+                engines.started().stream()
+                        .flatMap(engine -> engine.recovery().report().inDoubt().stream())
+                        .filter(known -> known.branch().participant().equals(participant))
+                        .toList(),
+                List.of());
     }
 
     private static void add(Map<String, TransactionView> found, DecisionRecord record, String log) {
@@ -234,6 +299,12 @@ final class TransactionQueries {
         TransactionView present = found.get(id.toString());
         found.put(id.toString(), present == null ? fresh.get() : more.apply(present));
     }
+
+    private record Decisions(List<DecisionRecord> records, boolean hasMore) {}
+
+    private record Lookup(RunningEngine engine, Optional<DecisionRecord> decision) {}
+
+    private record Branches(List<InDoubtBranch> inDoubt, List<PendingMessages.Pending> messages) {}
 
     @FunctionalInterface
     private interface PendingQuery {

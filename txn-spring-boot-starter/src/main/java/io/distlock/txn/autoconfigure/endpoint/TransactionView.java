@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.TransactionId;
@@ -43,7 +44,8 @@ record TransactionView(
         @Nullable Decision decision,
         @Nullable String rollbackCause,
         @Nullable String doubt,
-        @Nullable WaitingFor waitingFor)
+        @Nullable WaitingFor waitingFor,
+        @JsonUnwrapped @Nullable Origin origin)
         implements OperationResponseBody {
 
     private static final String PREPARED = "prepared";
@@ -74,7 +76,8 @@ record TransactionView(
             @Nullable Duration preparedFor,
             @Nullable Boolean settleable,
             @Nullable Map<String, String> arguments,
-            @Nullable String argumentsNote) {
+            @Nullable String argumentsNote,
+            @JsonUnwrapped @Nullable Role role) {
 
         static Branch of(String branch, String participant) {
             String remote = RemoteParticipant.nameOf("");
@@ -82,6 +85,7 @@ record TransactionView(
                     branch,
                     participant,
                     participant.startsWith(remote) ? participant.substring(remote.length()) : null,
+                    null,
                     null,
                     null,
                     null,
@@ -102,7 +106,8 @@ record TransactionView(
                     preparedFor,
                     settleable,
                     arguments,
-                    argumentsNote);
+                    argumentsNote,
+                    role);
         }
 
         Branch inDoubt(Duration since) {
@@ -116,7 +121,8 @@ record TransactionView(
                     since,
                     settleable,
                     arguments,
-                    argumentsNote);
+                    argumentsNote,
+                    role);
         }
 
         Branch asSettleable() {
@@ -130,18 +136,72 @@ record TransactionView(
                     preparedFor,
                     true,
                     arguments,
-                    argumentsNote);
+                    argumentsNote,
+                    role);
         }
 
         Branch withArguments(@Nullable Map<String, String> values, @Nullable String note) {
             return new Branch(
-                    branch, participant, target, state, attempts, lastError, preparedFor, settleable, values, note);
+                    branch,
+                    participant,
+                    target,
+                    state,
+                    attempts,
+                    lastError,
+                    preparedFor,
+                    settleable,
+                    values,
+                    note,
+                    role);
+        }
+
+        Branch with(Role described) {
+            return new Branch(
+                    branch,
+                    participant,
+                    target,
+                    state,
+                    attempts,
+                    lastError,
+                    preparedFor,
+                    settleable,
+                    arguments,
+                    argumentsNote,
+                    described);
+        }
+
+        boolean isPrepared() {
+            return PREPARED.equals(state);
         }
 
         BranchId id(TransactionId transaction) {
             return new BranchId(transaction, branch, participant);
         }
     }
+
+    /**
+     * What only the process that began a transaction knows.
+     *
+     * @param local always true
+     * @param localBranch the database that commits together with the decision, and is therefore never prepared
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Origin(boolean local, @Nullable String businessKey, @Nullable Branch localBranch) {}
+
+    /**
+     * What a branch stands for. Flags are true or null.
+     *
+     * @param handler the request of a call that this process made
+     * @param database the name of a resource of this service
+     * @param placeholder whether it has no work of its own, and another branch shows the state of its call
+     * @param holdsLocks whether it is prepared in an XA resource or in another service, where it can hold row locks
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Role(
+            @Nullable String handler,
+            @Nullable String database,
+            @Nullable Boolean placeholder,
+            @Nullable Boolean holdsLocks) {}
 
     /**
      * What stands in the log.
@@ -175,6 +235,7 @@ record TransactionView(
                 null,
                 report.rollbackCause().map(OutsideText::of).orElse(null),
                 report.doubt().map(OutsideText::of).orElse(null),
+                null,
                 null);
     }
 
@@ -187,6 +248,7 @@ record TransactionView(
                         null,
                         null,
                         List.of(),
+                        null,
                         null,
                         null,
                         null,
@@ -206,6 +268,7 @@ record TransactionView(
                         null,
                         null,
                         null,
+                        null,
                         null)
                 .with(branch);
     }
@@ -221,7 +284,8 @@ record TransactionView(
                 record.writer(),
                 millis(record.recordedAt()),
                 record.heuristics().stream().map(TransactionView::heuristic).toList());
-        return new TransactionView(id, log, name, state, since, age, all, stands, rollbackCause, doubt, waitingFor);
+        return new TransactionView(
+                id, log, name, state, since, age, all, stands, rollbackCause, doubt, waitingFor, origin);
     }
 
     /** With what a participant says of its branch. */
@@ -234,13 +298,15 @@ record TransactionView(
         } else {
             all.add(Branch.of(branch, doubtful.branch().participant()).inDoubt(preparedFor));
         }
-        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor);
+        return new TransactionView(
+                id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor, origin);
     }
 
     static TransactionView of(String log, PendingMessages.Pending messages) {
         String id = messages.branch().transaction().toString();
         Duration age = messages.age().truncatedTo(ChronoUnit.MILLIS);
-        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null).with(messages);
+        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null, null)
+                .with(messages);
     }
 
     /** With a branch that has committed, but whose messages the broker does not have yet. */
@@ -254,7 +320,8 @@ record TransactionView(
                         messages.attempts(),
                         messages.lastError().map(OutsideText::of).orElse(null))
                 .asSettleable());
-        return new TransactionView(id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor);
+        return new TransactionView(
+                id, log, name, state, since, age, all, decision, rollbackCause, doubt, waitingFor, origin);
     }
 
     TransactionView mapBranches(UnaryOperator<Branch> change) {
@@ -269,12 +336,29 @@ record TransactionView(
                 decision,
                 rollbackCause,
                 doubt,
-                waitingFor);
+                waitingFor,
+                origin);
+    }
+
+    TransactionView with(Origin known) {
+        return new TransactionView(
+                id, log, name, state, since, age, branches, decision, rollbackCause, doubt, waitingFor, known);
+    }
+
+    @Nullable
+    String key() {
+        return origin == null ? null : origin.businessKey();
+    }
+
+    boolean holdsLocks() {
+        return branches.stream()
+                .anyMatch(branch -> branch.role() != null && branch.role().holdsLocks() != null);
     }
 
     TransactionView with(MissingDecision cause) {
         WaitingFor waiting = new WaitingFor(cause.service().orElse(null), cause.advice());
-        return new TransactionView(id, log, name, state, since, age, branches, decision, rollbackCause, doubt, waiting);
+        return new TransactionView(
+                id, log, name, state, since, age, branches, decision, rollbackCause, doubt, waiting, origin);
     }
 
     /** Whether branches are prepared, and neither a coordinator in this process nor a decision is known. */

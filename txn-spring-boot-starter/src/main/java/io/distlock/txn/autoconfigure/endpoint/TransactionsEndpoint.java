@@ -5,7 +5,9 @@ import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.autoconfigure.endpoint.ForcedResolutions.Result;
 import io.distlock.txn.spi.Decision;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -46,26 +48,30 @@ class TransactionsEndpoint {
         this.audit = audit;
     }
 
-    /** Lists transactions that are open here, decided in the log, or in doubt at participants of this process. */
+    /**
+     * Lists unfinished transactions and recent outcomes.
+     *
+     * @param limit applies to each of the two lists
+     * @param filter a text that the entries must contain, ignoring case
+     */
     @ReadOperation
-    TransactionList transactions(@Nullable Integer limit) {
+    TransactionList transactions(@Nullable Integer limit, @Nullable String filter) {
         if (limit != null && (limit < 1 || limit > LIMIT_MAX)) {
             throw invalid("limit must be 1 to " + LIMIT_MAX);
         }
-        return queries.list(limit == null ? LIMIT_DEFAULT : limit);
+        return queries.list(limit == null ? LIMIT_DEFAULT : limit, new TextFilter(filter == null ? "" : filter));
     }
 
-    /** Shows one; null, which is not found, if nobody knows it, as after its end. */
+    /** Shows an unfinished transaction. The status is 404 if it is unknown, and 503 if an unavailable component may know it. */
     @ReadOperation
-    WebEndpointResponse<TransactionView> transaction(SecurityContext security, @Selector String id) {
-        TransactionId parsed = parse(id);
-        try {
-            return queries.find(parsed, security)
-                    .map(WebEndpointResponse::new)
-                    .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
-        } catch (DecisionLogException e) {
-            return new WebEndpointResponse<>(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE);
-        }
+    WebEndpointResponse<TransactionResponse> transaction(SecurityContext security, @Selector String id) {
+        Map<String, String> errors = new LinkedHashMap<>();
+        return queries.find(parse(id), security, errors)
+                .map(view -> new WebEndpointResponse<>(new TransactionResponse(view, errors)))
+                .orElseGet(() -> new WebEndpointResponse<>(
+                        errors.isEmpty()
+                                ? WebEndpointResponse.STATUS_NOT_FOUND
+                                : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE));
     }
 
     /**

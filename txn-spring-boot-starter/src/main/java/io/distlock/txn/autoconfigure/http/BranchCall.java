@@ -3,6 +3,8 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.RemoteCallException;
 import io.distlock.txn.transport.OutgoingBranch;
@@ -54,6 +56,7 @@ public final class BranchCall implements OutgoingBranch {
         this.permit = permit;
         this.support = support;
         this.onEnd = onEnd;
+        TransactionDetails.of(transaction).callStarted(call.branch(), request.description());
     }
 
     /** To be sent as {@link io.distlock.txn.remote.RemoteHeaders#CONTEXT}. */
@@ -126,6 +129,10 @@ public final class BranchCall implements OutgoingBranch {
             return;
         }
         support.voted();
+        if (status >= ERROR) { // earlier releases do not describe their failure
+            TransactionDetails.of(transaction)
+                    .callFailed(new Failure(target.name(), request.description(), "It returned " + statusText));
+        }
         if (isRedirect(status)) {
             fail(answers, redirect(status));
         } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {

@@ -11,6 +11,8 @@ import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.OutgoingCalls;
 import io.distlock.txn.remote.RemoteCallException;
@@ -273,6 +275,7 @@ public final class BranchCaller {
                 logger, problem, "They are rejected in transactions. " + remedy); // a fallback may hide the exception
         RemoteCallException rejection =
                 new RemoteCallException("%s %s was not sent. %s".formatted(problem, OutsideText.of(request), remedy));
+        notSent(target, request, transaction, rejection);
         transaction.setRollbackOnly(rejection);
         ended(target, End.REFUSED, Duration.ZERO);
         throw rejection;
@@ -291,7 +294,7 @@ public final class BranchCaller {
     }
 
     private BranchCall open(HttpTarget target, String request, Transaction transaction) {
-        Permit permit = enter(target, transaction);
+        Permit permit = enter(target, request, transaction);
         OutgoingCall call;
         try {
             call = callee(target).calls().open(transaction, target.name());
@@ -309,19 +312,25 @@ public final class BranchCaller {
                 end -> ended(target, end, Duration.ofNanos(nanoTime.getAsLong() - begun)));
     }
 
-    private Permit enter(HttpTarget target, Transaction transaction) {
+    private Permit enter(HttpTarget target, String request, Transaction transaction) {
         List<Permit> permits = new ArrayList<>();
         try {
             guards.get().forEach(guard -> permits.add(guard.enter(target.name())));
             return new Permits(permits);
         } catch (RemoteCallException e) {
             permits.forEach(Permit::unused);
+            notSent(target, request, transaction, e);
             if (transaction.options().rollbackOnBranchFailure()) {
                 transaction.setRollbackOnly(e);
             }
             ended(target, End.REFUSED, Duration.ZERO);
             throw e;
         }
+    }
+
+    private static void notSent(HttpTarget target, String request, Transaction transaction, Throwable cause) {
+        TransactionDetails.of(transaction)
+                .callFailed(new Failure(target.name(), request, "The call was not sent"), cause);
     }
 
     private void ended(HttpTarget target, End end, Duration duration) {

@@ -121,12 +121,17 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
      * refusal or a redirect if anything has been done before.
      */
     public Done perform(RemoteBranch branch, IncomingRequest request, Work work) {
-        return new IncomingTransaction(serving().engine(), branch, request, support).run(work);
+        Done done = new IncomingTransaction(serving().engine(), branch, request, support).run(work);
+        if (branch.transaction().rollbackCause().isPresent()) {
+            engines.get().history().callRolledBack(branch.transaction());
+        }
+        return done;
     }
 
     /** An exception handler made the response. The vote is no, unless the call did nothing and the status shows the failure. */
     public static void exceptionHandled(RemoteBranch branch, int status, Throwable failure) {
         Rejections.record(branch.subordinate(), failure);
+        branch.subordinate().details().setException(failure);
         if (IncomingTransaction.failureDooms(branch, status)) {
             branch.failed(failure);
         }

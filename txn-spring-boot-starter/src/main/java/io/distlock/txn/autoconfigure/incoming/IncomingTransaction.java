@@ -21,6 +21,7 @@ import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteCallException;
@@ -78,12 +79,22 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         DistributedTransactionManager manager = support.manager().get();
         TransactionStatus status = manager.getTransaction(new ExistingTransactionDefinition(engine, this));
         Optional<Throwable> failure = handle(work);
+        failure.ifPresent(details()::setException);
         failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
         rollbackCause().ifPresent(this::logRollback);
         Stream.concat(failure.stream(), rollbackCause().stream()).forEach(cause -> Rejections.record(this, cause));
-        return new IncomingBranches.Done(vote, branch.writesHeader(), failure);
+        return new IncomingBranches.Done(vote, branch.writesHeader(causeForCallers()), failure);
+    }
+
+    /** Empty if nothing was thrown, and the call does not roll back. */
+    private String causeForCallers() {
+        return details()
+                .exception()
+                .or(this::rollbackCause)
+                .map(cause -> writes().rejection().orElseGet(() -> ClientVisibleCause.of(cause)))
+                .orElse("");
     }
 
     /** An error response is often an ordinary business result. A successful one hides the rollback. */
@@ -239,6 +250,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public DatabaseWrites writes() {
         return delegate.writes();
+    }
+
+    @Override
+    public TransactionDetails details() {
+        return delegate.details();
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
+import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.history.OutcomeHistory;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.Objects;
@@ -101,7 +103,12 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (status instanceof DefaultTransactionStatus own && own.isNewTransaction() && !own.isCompleted()) {
             transaction(own).current().joined().forEach(resource -> resource.failed(failure));
             Rejections.attach(transaction(own).current().transaction(), failure);
+            TransactionDetails.of(transaction(own).current().transaction()).setException(failure);
         }
+    }
+
+    public OutcomeHistory history() {
+        return engines.history();
     }
 
     @Override

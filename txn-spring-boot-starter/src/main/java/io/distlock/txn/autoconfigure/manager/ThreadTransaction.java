@@ -6,6 +6,7 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.TransactionDetails;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,6 +160,9 @@ public final class ThreadTransaction {
         }
         if (commit) {
             joined().forEach(JoinedResource::beforeCompletion);
+        }
+        if (isPlainJta && !commit) {
+            TransactionDetails.of(transaction).markPlainRollback();
         }
         ending = true;
         joined().forEach(JoinedResource::ending);

@@ -5,9 +5,13 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionListener;
+import io.distlock.txn.spi.BranchMissingException;
+import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.OnePhaseParticipant;
 import io.distlock.txn.spi.TransactionParticipant;
+import io.distlock.txn.tcc.CompensationDeferredException;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -15,11 +19,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes each transaction as {@code distlock.transaction}, from its beginning until every branch has acknowledged, with the work and
- * each phase of its end, {@code distlock.transaction.phase}, inside of it; calls to branches are inside of their phase. The identity is in the spans and never in the meters, which it would flood. Thread-safe.
+ * Observes each transaction as {@code distlock.transaction}, which contains its phases and their calls to branches. The observation ends
+ * when every branch has acknowledged. If a branch fails to do so or the caller returns first, it ends with the decision, so that meters do
+ * not stall during an outage. The ID and the business key appear only in spans. Thread-safe.
  */
 final class ObservedTransactions implements TransactionEngineCustomizer {
 
@@ -76,7 +82,10 @@ final class ObservedTransactions implements TransactionEngineCustomizer {
     private static final class Observed {
 
         private final Observation whole;
+        private final AtomicBoolean stopped = new AtomicBoolean();
         private volatile Observation innermost;
+        private volatile @Nullable Outcome decided;
+        private volatile boolean hasReturned;
 
         Observed(Observation whole) {
             this.whole = whole;
@@ -134,12 +143,53 @@ final class ObservedTransactions implements TransactionEngineCustomizer {
         }
 
         @Override
+        public void announced(Transaction transaction, Outcome outcome) {
+            Observed observed = open.get(transaction.id());
+            if (observed != null) {
+                observed.decided = outcome;
+                if (observed.hasReturned) {
+                    stop(transaction, observed, outcome);
+                }
+            }
+        }
+
+        @Override
+        public void callFailed(Transaction transaction, String call, Throwable failure) {
+            Observed observed = open.get(transaction.id());
+            boolean hasResponded = failure instanceof HeuristicException
+                    || failure instanceof BranchMissingException
+                    || failure instanceof CompensationDeferredException;
+            if (observed != null && !hasResponded) {
+                stop(transaction, observed, observed.decided);
+            }
+        }
+
+        @Override
+        public void returned(Transaction transaction, Outcome outcome) {
+            Observed observed = open.get(transaction.id());
+            if (observed != null) {
+                observed.hasReturned = true;
+                stop(transaction, observed, outcome instanceof Outcome.InDoubt ? observed.decided : outcome);
+            }
+        }
+
+        @Override
         public void completed(Transaction transaction, Outcome outcome) {
             Observed observed = open.remove(transaction.id());
-            if (observed == null) {
+            if (observed != null) {
+                stop(transaction, observed, outcome);
+            }
+        }
+
+        /** @param outcome null while there is no decision */
+        private static void stop(Transaction transaction, Observed observed, @Nullable Outcome outcome) {
+            if (outcome == null || observed.stopped.getAndSet(true)) {
                 return;
             }
             Observation observation = observed.whole;
+            TransactionDetails.of(transaction)
+                    .businessKey()
+                    .ifPresent(key -> observation.highCardinalityKeyValue("businessKey", key));
             observation.lowCardinalityKeyValue("outcome", name(outcome));
             if (outcome instanceof Outcome.RolledBack rolledBack) {
                 rolledBack.cause().ifPresent(observation::error);

@@ -1,0 +1,76 @@
+package io.distlock.txn.history;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Logs one line for each outcome. Each kind of outcome has its own rate limit, above which lines are logged at DEBUG level. Thread-safe: the
+ * windows are guarded by this object.
+ */
+final class OutcomeLog {
+
+    static final int LINES_PER_WINDOW = 100;
+    static final Duration WINDOW = Duration.ofSeconds(10);
+
+    private record Window(long startNanos, long lines) {}
+
+    private final Logger log;
+    private final LongSupplier nanoTime;
+    private final Map<RecentOutcome.Kind, Window> windows = new EnumMap<>(RecentOutcome.Kind.class);
+
+    OutcomeLog(Logger log, LongSupplier nanoTime) {
+        this.log = log;
+        this.nanoTime = nanoTime;
+    }
+
+    void write(RecentOutcome outcome) {
+        long number = count(outcome.kind());
+        if (number == LINES_PER_WINDOW + 1) {
+            log.warn(
+                    "More than {} transactions had the outcome {} within {} s. For the rest of that time, they are logged at DEBUG level."
+                            + " The endpoint 'transactions' still lists them as 'recent'",
+                    LINES_PER_WINDOW,
+                    outcome.kind(),
+                    WINDOW.toSeconds());
+        }
+        Level level = outcome.kind().isDoubtful() ? Level.WARN : Level.INFO;
+        log.atLevel(number > LINES_PER_WINDOW ? Level.DEBUG : level)
+                .addArgument(() -> line(outcome))
+                .log("{}");
+    }
+
+    private synchronized long count(RecentOutcome.Kind kind) {
+        long now = nanoTime.getAsLong();
+        return windows.merge(
+                        kind,
+                        new Window(now, 1),
+                        (current, next) -> now - current.startNanos() < WINDOW.toNanos()
+                                ? new Window(current.startNanos(), current.lines() + 1)
+                                : next)
+                .lines();
+    }
+
+    private static String line(RecentOutcome outcome) {
+        return "Transaction %s'%s' %s:"
+                        .formatted(
+                                outcome.id().map(id -> id + " ").orElse(""),
+                                outcome.name(),
+                                outcome.kind().phrase())
+                + field("businessKey", outcome.businessKey().orElse(""))
+                + field("service", outcome.failure().service())
+                + field("handler", outcome.failure().handler())
+                + field("traceId", outcome.traceId().orElse(""))
+                + field("cause", outcome.failure().cause());
+    }
+
+    /** A value cannot end its own field. */
+    private static String field(String name, String value) {
+        return value.isEmpty()
+                ? ""
+                : " %s=\"%s\"".formatted(name, value.replace("\\", "\\\\").replace("\"", "\\\""));
+    }
+}

@@ -1,0 +1,59 @@
+package io.distlock.txn.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.history.RecentOutcome.Kind;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
+
+class HistoryLimitsTests {
+
+    @Test
+    void rollbacksDisplaceOnlyOlderRollbacks() {
+        RecentOutcomes recent = new RecentOutcomes();
+        recent.add(outcome(Kind.IN_DOUBT, -1));
+
+        IntStream.range(0, 3000).forEach(key -> recent.add(outcome(Kind.ROLLED_BACK, key)));
+
+        assertThat(recent.newestFirst())
+                .hasSize(RecentOutcomes.CAPACITY + 1)
+                .startsWith(outcome(Kind.ROLLED_BACK, 2999))
+                .endsWith(outcome(Kind.ROLLED_BACK, 2000), outcome(Kind.IN_DOUBT, -1));
+    }
+
+    @Test
+    void linesAboveTheLimitAreAnnouncedAndLoggedAtDebugLevel() {
+        Queue<SubstituteLoggingEvent> lines = new ArrayDeque<>();
+        AtomicLong now = new AtomicLong();
+        OutcomeLog log = new OutcomeLog(new SubstituteLogger("outcomes", lines, false), now::get);
+
+        IntStream.range(0, OutcomeLog.LINES_PER_WINDOW + 2).forEach(key -> log.write(outcome(Kind.ROLLED_BACK, key)));
+        log.write(outcome(Kind.IN_DOUBT, 0));
+        now.set(OutcomeLog.WINDOW.toNanos());
+        log.write(outcome(Kind.ROLLED_BACK, 0));
+
+        assertThat(lines)
+                .extracting(SubstituteLoggingEvent::getLevel)
+                .endsWith(Level.INFO, Level.WARN, Level.DEBUG, Level.DEBUG, Level.WARN, Level.INFO);
+    }
+
+    private static RecentOutcome outcome(Kind kind, int key) {
+        return new RecentOutcome(
+                Optional.empty(),
+                "place",
+                Optional.of("order-" + key),
+                kind,
+                Instant.EPOCH,
+                new Failure("stock", "POST /deduct", "Sold out"),
+                Optional.empty());
+    }
+}
