@@ -36,6 +36,13 @@ public @interface DistributedTransaction {
     /** Shown in metrics, traces and the endpoint; class and method if empty. */
     String name() default "";
 
+    /**
+     * A SpEL expression over the arguments, such as {@code #order.id}, by which operators find the transaction. Its first 200 characters appear in
+     * logs, spans and the {@code transactions} endpoint, but never in metrics. A method that joins a transaction sets the key only if there is
+     * none. If the evaluation fails, the method logs a warning and runs without a key.
+     */
+    String businessKey() default "";
+
     /** What to do about a distributed transaction that is there already; one joined keeps the settings that it began with. */
     Propagation propagation() default Propagation.REQUIRED;
 

@@ -42,6 +42,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
     private final Supplier<Duration> defaultTimeout;
     private final StringValueResolver placeholders;
     private final Map<MethodClassKey, DistributedTransactionAttribute> attributes = new ConcurrentHashMap<>();
+    private final Map<DistributedTransactionAttribute, BusinessKey> businessKeys = new ConcurrentHashMap<>();
 
     /**
      * @param defaultTimeout asked for with the first method that sets none
@@ -79,6 +80,10 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                 .map(annotation -> attribute(annotation, AopUtils.getMostSpecificMethod(method, type), type));
         found.ifPresent(attribute -> attributes.put(key, attribute));
         return found.orElse(null);
+    }
+
+    Optional<BusinessKey> businessKeyOf(DistributedTransactionAttribute attribute) {
+        return Optional.ofNullable(businessKeys.get(attribute));
     }
 
     // -- the annotation
@@ -128,11 +133,14 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                     annotation.completion(),
                     annotation.rollbackOnBranchFailure(),
                     annotation.independentCalls());
-            return new DistributedTransactionAttribute(
+            DistributedTransactionAttribute attribute = new DistributedTransactionAttribute(
                     behavior(annotation.propagation()),
                     options,
                     text(method, "log", annotation.log()).orElse(""),
                     rules(annotation));
+            text(method, "businessKey", annotation.businessKey())
+                    .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text)));
+            return attribute;
         } catch (IllegalArgumentException e) {
             throw new DistributedTransactionConfigurationException(
                     method, String.valueOf(e.getMessage()), "Change the annotation.");

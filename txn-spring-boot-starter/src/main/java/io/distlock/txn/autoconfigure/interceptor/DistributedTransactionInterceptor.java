@@ -2,19 +2,24 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.engine.TransactionDetails;
 import java.io.Serial;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -34,13 +39,44 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
     @Serial
     private static final long serialVersionUID = 1L;
 
+    private final transient DistributedTransactionAttributeSource attributes;
     private final transient Supplier<DistributedTransactionManager> manager;
     private final transient Set<String> warned = ConcurrentHashMap.newKeySet();
 
     DistributedTransactionInterceptor(
             DistributedTransactionAttributeSource attributes, Supplier<DistributedTransactionManager> manager) {
         setTransactionAttributeSource(attributes);
+        this.attributes = attributes;
         this.manager = manager;
+    }
+
+    /** Gives the transaction its business key, or records under that key why it could not begin. */
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        Object target = invocation.getThis();
+        Class<?> targetClass = target == null ? null : AopUtils.getTargetClass(target);
+        DistributedTransactionAttribute attribute =
+                attributes.getTransactionAttribute(invocation.getMethod(), targetClass);
+        if (attribute == null) {
+            return invocation.proceed();
+        }
+        Optional<String> key =
+                attributes.businessKeyOf(attribute).flatMap(expression -> expression.of(invocation.getArguments()));
+        AtomicBoolean started = new AtomicBoolean();
+        try {
+            return invokeWithinTransaction(invocation.getMethod(), targetClass, () -> {
+                started.set(true);
+                key.ifPresent(value -> ThreadTransaction.current()
+                        .ifPresent(current ->
+                                TransactionDetails.of(current.transaction()).setBusinessKey(value)));
+                return invocation.proceed();
+            });
+        } catch (RuntimeException e) {
+            if (!started.get()) {
+                manager.get().history().notStarted(attribute.options().name(), key, e);
+            }
+            throw e;
+        }
     }
 
     @Override

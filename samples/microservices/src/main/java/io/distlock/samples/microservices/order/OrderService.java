@@ -19,7 +19,7 @@ class OrderService {
         this.account = account;
     }
 
-    @DistributedTransaction
+    @DistributedTransaction(businessKey = "#order.id")
     @Transactional
     public void place(Order order) {
         // The insert comes first, so that a duplicate fails before it calls a service.
