@@ -538,6 +538,7 @@
               io.distlock.spring.jdbc,
               io.distlock.spring.proxy,
               io.distlock.spring.settings,
+              io.distlock.spring.spel,
               io.distlock.spring.web,
               io.distlock.spring.zookeeper,
               io.distlock.txn.autoconfigure.cache,

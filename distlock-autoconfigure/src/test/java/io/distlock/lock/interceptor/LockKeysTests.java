@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.lock.DistributedLock;
 import io.distlock.lock.InvalidLockKeyException;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.operation.ConditionExpression;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.KeyExpression;
-import io.distlock.lock.interceptor.operation.MethodExpression;
-import io.distlock.lock.interceptor.operation.MethodParameters;
+import io.distlock.spring.expression.ExpressionVariable;
+import io.distlock.spring.spel.ExpressionScope;
+import io.distlock.spring.spel.ExpressionVariables;
+import io.distlock.spring.spel.MethodExpression;
+import io.distlock.spring.spel.MethodParameters;
 import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Path;
@@ -28,6 +32,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 class LockKeysTests {
 
@@ -200,12 +205,33 @@ class LockKeysTests {
                 .isThrownBy(() -> new ConditionExpression(parse("#order")).test(new Object[] {null, ""}));
     }
 
+    @Test
+    void variableBeanIsUsedUnlessAParameterHasItsName() {
+        assertThat(key("#tenant", null, "x")).isEqualTo("stock:acme");
+        assertThat(key("{#tenant, #text}", null, "x")).isEqualTo("stock:acme:x");
+    }
+
+    @Test
+    void otherBeansAreNotVariables() {
+        assertThatThrownBy(() -> parse("#otherBean")).hasMessageContaining("ExpressionVariable bean");
+    }
+
     private static String key(String expression, Object... arguments) {
         return new KeyExpression(parse(expression)).lock("stock", arguments).id();
     }
 
     private static MethodExpression parse(String expression) {
-        return MethodExpression.parse(method(), "key", expression, MethodParameters.of(method(), null));
+        DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+        beans.registerSingleton("tenant", (ExpressionVariable) () -> "acme");
+        beans.registerSingleton("text", (ExpressionVariable) () -> "hidden");
+        beans.registerSingleton("otherBean", "value");
+        ExpressionScope scope = new ExpressionScope(
+                DistributedLock.class,
+                method(),
+                MethodParameters.of(method(), null),
+                ExpressionVariables.of(beans),
+                DistributedLockConfigurationException::new);
+        return MethodExpression.parse(scope, "key", expression);
     }
 
     private static Method method() {

@@ -10,6 +10,7 @@ import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.spel.ExpressionVariables;
 import java.util.HashMap;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
@@ -52,7 +53,8 @@ class LockTestConfiguration {
                         new LockOperationSource(
                                 name -> settings.byName.getOrDefault(name, LockSettings.NONE),
                                 environment::resolveRequiredPlaceholders,
-                                SpringTransactions.optimistic()::begins),
+                                SpringTransactions.optimistic()::begins,
+                                ExpressionVariables.NONE),
                         new WorkThreads(
                                 Runnable::run, work -> work), // a test that brings a lock sees at once what follows
                         () -> WorkObserver.NONE,

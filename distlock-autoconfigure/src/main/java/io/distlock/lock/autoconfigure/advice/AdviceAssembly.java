@@ -12,6 +12,7 @@ import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.interceptor.optimistic.VersionManagers;
 import io.distlock.lock.interceptor.session.SessionCacheCheck;
 import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.spel.ExpressionVariables;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.Environment;
@@ -34,7 +35,8 @@ final class AdviceAssembly {
                 new LockOperationSource(
                         name -> properties.getObject().settings(name),
                         environment::resolveRequiredPlaceholders,
-                        SpringTransactions.optimistic()::begins),
+                        SpringTransactions.optimistic()::begins,
+                        ExpressionVariables.of(beans)),
                 WorkThreads.create(work -> decorated(work, decorators)),
                 SingletonSupplier.of(() -> SessionCacheCheck.around(observers.getIfAvailable(() -> WorkObserver.NONE))),
                 StrictMode.of(environment));

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor.operation;
 
 import io.distlock.spring.proxy.Findings;
+import io.distlock.spring.spel.ExpressionTypes;
 import java.util.Collection;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.spring.spel.MethodExpression;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The expression that says whether a call needs the lock. */
@@ -15,7 +17,7 @@ public record ConditionExpression(MethodExpression expression) {
 
     /** @throws IllegalArgumentException if the result is not a boolean */
     public boolean test(@Nullable Object[] arguments) {
-        Object value = expression.evaluate(arguments);
+        Object value = expression.evaluate(Arrays.asList(arguments));
         if (value instanceof Boolean needed) {
             return needed;
         }

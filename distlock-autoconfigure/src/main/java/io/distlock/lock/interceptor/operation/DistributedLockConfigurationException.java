@@ -6,6 +6,7 @@ import java.io.Serial;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link DistributedLock} method that cannot work as it is written: mend the annotation, the method or its settings. */
 public class DistributedLockConfigurationException extends DistributedLockException {
@@ -21,13 +22,14 @@ public class DistributedLockConfigurationException extends DistributedLockExcept
         this(describe(method), problem, action, null);
     }
 
-    public DistributedLockConfigurationException(Method method, String problem, String action, Throwable cause) {
+    public DistributedLockConfigurationException(
+            Method method, String problem, String action, @Nullable Throwable cause) {
         this(describe(method), problem, action, cause);
     }
 
     @SuppressWarnings("NullAway") // the superclass passes the cause to Throwable, which takes null
     private DistributedLockConfigurationException(
-            String method, String problem, String action, @org.jspecify.annotations.Nullable Throwable cause) {
+            String method, String problem, String action, @Nullable Throwable cause) {
         super("@DistributedLock on %s: %s. %s".formatted(method, problem, action), cause);
         this.method = method;
         this.problem = problem;

@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor.operation;
 
 import io.distlock.spring.proxy.Findings;
+import io.distlock.spring.spel.ExpressionTypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collection;

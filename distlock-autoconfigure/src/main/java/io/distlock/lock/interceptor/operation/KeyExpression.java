@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor.operation;
 import io.distlock.lock.InvalidLockKeyException;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockRequest;
+import io.distlock.spring.spel.MethodExpression;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -65,7 +66,10 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
     }
 
     public KeyExpression(MethodExpression expression) {
-        this(expression, expression.newIdentityCheck(), expression.newCollectionCheck());
+        this(
+                expression,
+                new IdentityKeyCheck(expression.root(), expression.types()),
+                new CollectionKeyCheck(expression.root(), expression.types()));
     }
 
     /** Whether there may be values of the type that make a key; an interface may be that of an enum. */
@@ -137,7 +141,7 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
     /** A null inside the expression, such as the order in {@code #order.sku}, is a missing key. */
     private @Nullable Object evaluate(@Nullable Object[] arguments) {
         try {
-            Object key = expression.evaluate(arguments);
+            Object key = expression.evaluate(Arrays.asList(arguments));
             identities.checkKey(key, arguments);
             return key;
         } catch (IllegalArgumentException e) {

@@ -7,6 +7,10 @@ import io.distlock.lock.OnBusy;
 import io.distlock.lock.VersionOptions;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.settings.DurationAttribute;
+import io.distlock.spring.spel.ExpressionScope;
+import io.distlock.spring.spel.ExpressionVariables;
+import io.distlock.spring.spel.MethodExpression;
+import io.distlock.spring.spel.MethodParameters;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -32,16 +36,19 @@ public final class LockOperationSource {
     private final Function<String, LockSettings> settingsByName;
     private final StringValueResolver placeholders;
     private final BiPredicate<Method, Class<?>> beginsTransaction;
+    private final ExpressionVariables variables;
     private final Map<MethodClassKey, LockOperation> operations = new ConcurrentHashMap<>();
 
     /** @param beginsTransaction whether a method of a class begins a transaction where there is none */
     public LockOperationSource(
             Function<String, LockSettings> settingsByName,
             StringValueResolver placeholders,
-            BiPredicate<Method, Class<?>> beginsTransaction) {
+            BiPredicate<Method, Class<?>> beginsTransaction,
+            ExpressionVariables variables) {
         this.settingsByName = settingsByName;
         this.placeholders = placeholders;
         this.beginsTransaction = beginsTransaction;
+        this.variables = variables;
     }
 
     /** @throws DistributedLockConfigurationException if the method cannot be run under its lock */
@@ -70,11 +77,16 @@ public final class LockOperationSource {
         MergedAnnotation<DistributedLock> found = LockPointcut.annotationOf(method)
                 .orElseThrow(() -> new IllegalStateException("No @DistributedLock on " + method));
         DistributedLock annotation = found.synthesize();
-        MethodParameters parameters = MethodParameters.of(method, found.getSource());
+        ExpressionScope scope = new ExpressionScope(
+                DistributedLock.class,
+                method,
+                MethodParameters.of(method, found.getSource()),
+                variables,
+                DistributedLockConfigurationException::new);
         String name = name(method, annotation);
         LockSettings settings = settingsByName.apply(name);
         LockMode mode = settings.mode().orElse(annotation.mode());
-        List<KeyExpression> keys = keys(method, annotation, mode, parameters);
+        List<KeyExpression> keys = keys(method, annotation, mode, scope);
         ReturnKind kind = kind(method, targetClass, mode, settings.onBusy().orElse(annotation.onBusy()));
         OnBusy onBusy = settings.onBusy().orElse(annotation.onBusy());
         Optional<String> fallback =
@@ -85,10 +97,9 @@ public final class LockOperationSource {
                 settings.store()
                         .or(() -> text(method, "store", annotation.store()))
                         .orElse(""),
-                expression(method, "key", annotation.key(), parameters).map(KeyExpression::new),
+                expression(scope, "key", annotation.key()).map(KeyExpression::new),
                 keys,
-                expression(method, "condition", annotation.condition(), parameters)
-                        .map(ConditionExpression::new),
+                expression(scope, "condition", annotation.condition()).map(ConditionExpression::new),
                 onBusy,
                 onBusy == OnBusy.FALLBACK
                         ? Optional.of(FallbackMethods.find(method, targetClass, fallback))
@@ -220,15 +231,12 @@ public final class LockOperationSource {
         }
     }
 
-    private static Optional<MethodExpression> expression(
-            Method method, String attribute, String text, MethodParameters parameters) {
-        return text.isEmpty()
-                ? Optional.empty()
-                : Optional.of(MethodExpression.parse(method, attribute, text, parameters));
+    private static Optional<MethodExpression> expression(ExpressionScope scope, String attribute, String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(MethodExpression.parse(scope, attribute, text));
     }
 
     private static List<KeyExpression> keys(
-            Method method, DistributedLock annotation, LockMode mode, MethodParameters parameters) {
+            Method method, DistributedLock annotation, LockMode mode, ExpressionScope scope) {
         if (annotation.keys().length == 0) {
             return List.of();
         }
@@ -250,7 +258,7 @@ public final class LockOperationSource {
                         throw new DistributedLockConfigurationException(
                                 method, "one of its keys is empty", "Write an expression, as #order.sku.");
                     }
-                    return new KeyExpression(MethodExpression.parse(method, "keys", text, parameters));
+                    return new KeyExpression(MethodExpression.parse(scope, "keys", text));
                 })
                 .toList();
     }

@@ -1,6 +1,5 @@
-package io.distlock.lock.interceptor.operation;
+package io.distlock.spring.spel;
 
-import java.lang.reflect.Method;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.Assign;
 import org.springframework.expression.spel.ast.BeanReference;
@@ -22,11 +21,11 @@ import org.springframework.expression.spel.ast.VariableReference;
  * Finds in a parsed expression, before it is ever evaluated, what it may not use. The evaluation context refuses the same; this
  * check brings the answer forward to the start of the application.
  */
-record ExpressionRules(Method method, String attribute, String text, MethodParameters parameters) {
+record ExpressionRules(ExpressionScope scope, String attribute, String text) {
 
     private static final String CONTEXT_VALUES =
             "To use a value from a bean or a context holder, such as the tenant, pass it as an"
-                    + " argument, or acquire LockRequest.of(name, tenant, id) with LockManager. ";
+                    + " argument, or declare an ExpressionVariable bean and use its name, such as #tenant. ";
 
     void check(SpelNode root) {
         checkTree(root, false, false);
@@ -40,9 +39,9 @@ record ExpressionRules(Method method, String attribute, String text, MethodParam
         checkNode(node, onTarget || inIteration, inIteration);
         boolean iterates = inIteration || node instanceof Projection || node instanceof Selection;
         for (int i = 0; i < node.getChildCount(); i++) {
-            boolean childOnTarget = node instanceof CompoundExpression && i > 0
+            boolean childOnTarget = (node instanceof CompoundExpression && i > 0)
                     || node instanceof Indexer // a bare word in it is a key of a map
-                    || node instanceof InlineMap && i % 2 == 0;
+                    || (node instanceof InlineMap && i % 2 == 0);
             checkTree(node.getChild(i), childOnTarget, iterates);
         }
     }
@@ -62,26 +61,25 @@ record ExpressionRules(Method method, String attribute, String text, MethodParam
             checkVariable(node.toStringAST().substring(1), inIteration);
         } else if (!onTarget && (node instanceof PropertyOrFieldReference || node instanceof MethodReference)) {
             String word = node.toStringAST();
-            throw new DistributedLockConfigurationException(
-                    method,
+            throw scope.invalid(
                     problem("has '%s', which belongs to no argument".formatted(word)),
-                    "For the text itself write '%s', in quotes. ".formatted(word) + parameters.help());
+                    "For the text itself write '%s', in quotes. ".formatted(word) + scope.help());
         }
     }
 
     private void checkVariable(String name, boolean inIteration) {
         boolean element = name.equals("this") && inIteration;
-        if (!element && !parameters.contains(name)) {
-            throw new DistributedLockConfigurationException(
-                    method, problem("has #%s, which is no parameter".formatted(name)), parameters.help());
+        if (!element
+                && !scope.parameters().contains(name)
+                && scope.variables().find(name).isEmpty()) {
+            throw scope.invalid(problem("has #%s, which is no parameter".formatted(name)), scope.help());
         }
     }
 
-    private DistributedLockConfigurationException refused(String what, String advice) {
-        return new DistributedLockConfigurationException(
-                method,
-                "%s = \"%s\" uses %s, which are not allowed in lock expressions".formatted(attribute, text, what),
-                "Use properties and methods of the arguments only. " + advice + parameters.help());
+    private RuntimeException refused(String what, String advice) {
+        return scope.invalid(
+                "%s = \"%s\" uses %s, which are not allowed in these expressions".formatted(attribute, text, what),
+                "Use properties and methods of the arguments only. " + advice + scope.help());
     }
 
     private String problem(String problem) {

@@ -1,4 +1,4 @@
-package io.distlock.lock.interceptor.operation;
+package io.distlock.spring.spel;
 
 import io.distlock.spring.settings.NearestName;
 import java.lang.reflect.Field;
@@ -25,15 +25,19 @@ import org.springframework.expression.spel.support.ReflectivePropertyAccessor;
  * What the declared types of the parameters tell of an expression before it is ever evaluated: a property that does not exist, and the type
  * of the result. Types that may have more properties than they declare, such as interfaces, tell nothing.
  */
-record ExpressionTypes(Method method, String attribute, String text, MethodParameters parameters) {
+public record ExpressionTypes(ExpressionScope scope, String attribute, String text) {
 
     private static final Logger log = LoggerFactory.getLogger(ExpressionTypes.class);
     private static final Properties PROPERTIES = new Properties();
 
+    public Method method() {
+        return scope.method();
+    }
+
     /**
      * Type of the result, {@link ResolvableType#NONE} if only a call can tell.
      *
-     * @throws DistributedLockConfigurationException if there is a property that no argument can have
+     * @throws RuntimeException if there is a property that no argument can have
      */
     ResolvableType check(SpelNode root) {
         for (int i = 0; i < root.getChildCount(); i++) {
@@ -45,27 +49,27 @@ record ExpressionTypes(Method method, String attribute, String text, MethodParam
     }
 
     /** Type of a node, {@link ResolvableType#NONE} if it is unknown. Reports nothing. */
-    ResolvableType declaredType(SpelNode node) {
+    public ResolvableType declaredType(SpelNode node) {
         return declaredType(node, node.getChildCount());
     }
 
     /** Type of the first steps of a path such as {@code #order.customer.id}. */
-    ResolvableType declaredType(SpelNode node, int steps) {
+    public ResolvableType declaredType(SpelNode node, int steps) {
         return typeOf(node, steps, (property, type) -> {});
     }
 
     private ResolvableType typeOf(SpelNode node, int steps, BiConsumer<String, Class<?>> missing) {
         if (node instanceof VariableReference) {
-            return parameters
+            return scope.parameters()
                     .index(node.toStringAST().substring(1))
-                    .map(i -> known(ResolvableType.forMethodParameter(method, i)))
+                    .map(i -> known(ResolvableType.forMethodParameter(method(), i)))
                     .orElse(ResolvableType.NONE);
         }
         if (!(node instanceof CompoundExpression)) {
             return ResolvableType.NONE;
         }
         ResolvableType type = typeOf(node.getChild(0), node.getChild(0).getChildCount(), missing);
-        for (int i = 1; i < steps && type != ResolvableType.NONE; i++) {
+        for (int i = 1; i < steps && !type.equals(ResolvableType.NONE); i++) {
             type = node.getChild(i) instanceof PropertyOrFieldReference property
                     ? typeOf(property.getName(), type, missing)
                     : ResolvableType.NONE;
@@ -93,13 +97,9 @@ record ExpressionTypes(Method method, String attribute, String text, MethodParam
                 .map("Did you mean '%s'?"::formatted)
                 .orElse("Write the name of one of its properties.");
         if (Modifier.isFinal(type.getModifiers())) {
-            throw new DistributedLockConfigurationException(method, problem, advice);
+            throw scope.invalid(problem, advice);
         }
-        log.warn(
-                "@DistributedLock on {}: {}, so it fails unless a subclass does. {}",
-                DistributedLockConfigurationException.describe(method),
-                problem,
-                advice);
+        log.warn("{}: {}, so it fails unless a subclass does. {}", scope, problem, advice);
     }
 
     /** What a type variable stands for may differ from bean to bean. */

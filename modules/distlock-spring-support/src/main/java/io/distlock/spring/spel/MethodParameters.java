@@ -1,4 +1,4 @@
-package io.distlock.lock.interceptor.operation;
+package io.distlock.spring.spel;
 
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
@@ -18,7 +18,7 @@ public record MethodParameters(int count, Optional<List<String>> names) {
 
     private static final DefaultParameterNameDiscoverer DISCOVERER = new DefaultParameterNameDiscoverer();
 
-    /** @param annotated the method that carries the annotation, whose names count; empty names there give way to the first's */
+    /** Uses the parameter names of the method that carries the annotation, if its class file has them. */
     public static MethodParameters of(Method method, @Nullable Object annotated) {
         MethodParameters declared = annotated instanceof Method above ? of(above) : of(method);
         return declared.names.isPresent() ? declared : of(method);
