@@ -1,13 +1,10 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.spring.ConfiguredProperties;
 import io.distlock.spring.settings.BooleanProperty;
 import java.util.List;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -33,22 +30,11 @@ final class IncompleteSettings {
         }
         DETAILS.stream()
                 .map("distlock.txn.http."::concat)
-                .filter(name -> isSet(name, environment))
+                .filter(name -> ConfiguredProperties.isSet(name, environment))
                 .findFirst()
                 .ifPresent(name -> logger.warn(
                         ("%s is set, but %s is not, so a rollback does not undo calls to other services. Set it to true, or to false"
                                         + " if that is intended.")
                                 .formatted(name, ENABLED)));
-    }
-
-    private static boolean isSet(String property, Environment environment) {
-        ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source.getConfigurationProperty(name) != null
-                    || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
-                return true;
-            }
-        }
-        return false;
     }
 }
