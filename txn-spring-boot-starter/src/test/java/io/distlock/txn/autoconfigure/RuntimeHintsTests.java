@@ -50,6 +50,12 @@ class RuntimeHintsTests {
     }
 
     @Test
+    void businessKeyReadsArgumentsByReflection() {
+        assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(Purchase.class, "id"))
+                .accepts(hints);
+    }
+
+    @Test
     void scriptsAndFormsOfDecisionsStay() {
         assertThat(RuntimeHintsPredicates.resource().forResource("io/distlock/txn/branch-h2.sql"))
                 .accepts(hints);
@@ -90,6 +96,19 @@ class RuntimeHintsTests {
         Stock stock() {
             return new Stock();
         }
+
+        @Bean
+        Purchases purchases() {
+            return new Purchases();
+        }
+    }
+
+    record Purchase(long id) {}
+
+    static class Purchases {
+
+        @DistributedTransaction(businessKey = "#purchase.id")
+        public void place(Purchase purchase) {}
     }
 
     record Parcel(String sku, int pieces) {}

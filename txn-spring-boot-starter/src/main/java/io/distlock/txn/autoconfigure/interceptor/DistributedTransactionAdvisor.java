@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.lang.reflect.Method;
@@ -31,7 +32,9 @@ public final class DistributedTransactionAdvisor extends AbstractPointcutAdvisor
     public DistributedTransactionAdvisor(int order, BeanFactory beans, StringValueResolver placeholders) {
         setOrder(order);
         this.attributes = SingletonSupplier.of(() -> new DistributedTransactionAttributeSource(
-                () -> beans.getBean(DistributedTransactionProperties.class).timeout(), placeholders));
+                () -> beans.getBean(DistributedTransactionProperties.class).timeout(),
+                placeholders,
+                ExpressionVariables.of(beans)));
         this.advice = SingletonSupplier.of(() -> new DistributedTransactionInterceptor(
                 attributes(),
                 () -> beans.getBean(SpringTransactionCoordinator.class).manager()));

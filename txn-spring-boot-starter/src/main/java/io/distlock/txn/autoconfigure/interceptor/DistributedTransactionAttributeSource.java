@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.spring.AnnotatedClasses;
 import io.distlock.spring.settings.DurationAttribute;
+import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Propagation;
 import io.distlock.txn.TransactionOptions;
@@ -41,6 +42,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
 
     private final Supplier<Duration> defaultTimeout;
     private final StringValueResolver placeholders;
+    private final ExpressionVariables variables;
     private final Map<MethodClassKey, DistributedTransactionAttribute> attributes = new ConcurrentHashMap<>();
     private final Map<DistributedTransactionAttribute, BusinessKey> businessKeys = new ConcurrentHashMap<>();
 
@@ -48,7 +50,9 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
      * @param defaultTimeout asked for with the first method that sets none
      * @param placeholders resolves {@code ${...}} in attributes and throws where it cannot
      */
-    DistributedTransactionAttributeSource(Supplier<Duration> defaultTimeout, StringValueResolver placeholders) {
+    DistributedTransactionAttributeSource(
+            Supplier<Duration> defaultTimeout, StringValueResolver placeholders, ExpressionVariables variables) {
+        this.variables = variables;
         this.defaultTimeout = defaultTimeout;
         this.placeholders = placeholders;
     }
@@ -139,7 +143,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                     text(method, "log", annotation.log()).orElse(""),
                     rules(annotation));
             text(method, "businessKey", annotation.businessKey())
-                    .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text)));
+                    .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text, variables)));
             return attribute;
         } catch (IllegalArgumentException e) {
             throw new DistributedTransactionConfigurationException(

@@ -1,0 +1,333 @@
+package io.distlock.txn.autoconfigure.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.InDoubtFailure;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
+import io.distlock.txn.autoconfigure.RecordingParticipant;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
+import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
+import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.HeuristicException;
+import io.distlock.txn.spi.InDoubtBranch;
+import io.distlock.txn.spi.OnePhaseParticipant;
+import io.micrometer.common.KeyValue;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.HeuristicCompletionException;
+import org.springframework.transaction.UnexpectedRollbackException;
+
+/** From an annotated method to the endpoint, the log line, the span and the meter. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+class RecentOutcomesTests {
+
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final ObservationRegistry observations = ObservationRegistry.create();
+    private final List<KeyValue> spanValues = new CopyOnWriteArrayList<>();
+    private final Stock stock = new Stock();
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    DistributedTransactionAutoConfiguration.class,
+                    DistributedTransactionAdviceAutoConfiguration.class,
+                    DistributedTransactionObservationAutoConfiguration.class,
+                    DistributedTransactionEndpointAutoConfiguration.class))
+            .withBean(Stock.class, () -> stock)
+            .withBean(Orders.class)
+            .withBean(ObservationRegistry.class, () -> observations)
+            .withPropertyValues(
+                    "spring.application.name=shop",
+                    "distlock.txn.log.memory.allowed=true",
+                    "distlock.txn.shutdown-timeout=0s",
+                    "distlock.txn.recovery.interval=1h",
+                    "management.endpoints.web.exposure.include=transactions");
+
+    @BeforeEach
+    @SuppressWarnings("deprecation") // its builder is new in Spring Boot 4.2
+    void observe() {
+        observations
+                .observationConfig()
+                .observationHandler(new DefaultMeterObservationHandler(meters))
+                .observationFilter(span -> {
+                    span.getHighCardinalityKeyValues().forEach(spanValues::add);
+                    return span;
+                });
+        ((Logger) LoggerFactory.getLogger("io.distlock.txn.outcomes")).setLevel(Level.INFO);
+    }
+
+    @AfterEach
+    void resetLevel() {
+        ((Logger) LoggerFactory.getLogger("io.distlock.txn.outcomes")).setLevel(null);
+    }
+
+    @Test
+    void rollbackIsFoundByItsKey(CapturedOutput output) {
+        runner.run(context -> {
+            context.getBean(Orders.class).place(new Order("order-1"), () -> {});
+            decline(context, "order-2", "Sold out");
+            try (var trace = MDC.putCloseable("traceId", "4bf92f35")) {
+                decline(context, "order-3", "Insufficient funds");
+            }
+
+            assertThat(list(context, "").recent())
+                    .extracting(OutcomeView::businessKey)
+                    .containsExactly("order-3", "order-2");
+            assertThat(list(context, " ORDER-3 ").recent())
+                    .singleElement()
+                    .extracting(OutcomeView::outcome, OutcomeView::service, OutcomeView::handler, OutcomeView::traceId)
+                    .containsExactly("rolled-back", "shop", "place", "4bf92f35");
+            assertThat(output)
+                    .doesNotContain("order-1")
+                    .containsOnlyOnce("order-3")
+                    .contains(
+                            "'place' rolled back: businessKey=\"order-3\" service=\"shop\" handler=\"place\" traceId=\"4bf92f35\" cause=\"java.lang.IllegalStateException: Insufficient funds");
+            assertThat(spanValues).contains(KeyValue.of("businessKey", "order-1"));
+            assertThat(meters.getMeters())
+                    .isNotEmpty()
+                    .noneMatch(meter -> meter.getId().toString().contains("order-"));
+        });
+    }
+
+    @Test
+    void exactKeyComesBeforeOtherMatches() {
+        runner.run(context -> {
+            decline(context, "7", "Sold out");
+            decline(context, "77", "Sold out");
+
+            assertThat(list(context, "7").recent())
+                    .extracting(OutcomeView::businessKey)
+                    .containsExactly("7", "77");
+        });
+    }
+
+    @Test
+    void keyStaysOneBoundedValue(CapturedOutput output) {
+        String key = "a\" service=\"x\n{} %s" + "k".repeat(10_000);
+        runner.run(context -> {
+            decline(context, key, "GET [http://me:hidden@stock/items?token=hidden] failed");
+
+            assertThat(list(context, key).recent()).singleElement().satisfies(found -> assertThat(found.businessKey())
+                    .hasSizeLessThan(250));
+            assertThat(output)
+                    .contains("businessKey=\"a\\\" service=\\\"x", "{} %s", "[http://stock/items] failed")
+                    .doesNotContain("x\n{}", "hidden");
+        });
+    }
+
+    @Test
+    void keyThatCannotBeEvaluatedDoesNotFailTheMethod(CapturedOutput output) {
+        runner.run(context -> {
+            context.getBean(Orders.class).place(null, () -> work(context));
+            context.getBean(Orders.class).place(null, () -> work(context));
+
+            assertThat(stock.calls).containsExactly("prepare", "commit", "prepare", "commit");
+            assertThat(output).containsOnlyOnce("runs without a business key");
+        });
+    }
+
+    @Test
+    void misspelledArgumentFailsAtStartup() {
+        runner.withBean(Misspelled.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("businessKey")
+                .hasStackTraceContaining("#ordr"));
+    }
+
+    @Test
+    void joiningMethodKeepsTheFirstKey() {
+        runner.run(context -> {
+            assertThatThrownBy(() -> context.getBean(Orders.class)
+                            .place(new Order("outer"), () -> decline(context, "inner", "Sold out")))
+                    .isInstanceOf(UnexpectedRollbackException.class);
+
+            assertThat(list(context, "Sold out").recent())
+                    .extracting(OutcomeView::businessKey)
+                    .containsExactly("outer");
+        });
+    }
+
+    @Test
+    void transactionThatCannotBeginIsListed() {
+        runner.withPropertyValues("distlock.txn.max-open=1").run(context -> {
+            context.getBean(TransactionCoordinator.class).begin(TransactionOptions.of("other"));
+
+            assertThatThrownBy(() -> context.getBean(Orders.class).place(new Order("late"), () -> {}))
+                    .isInstanceOf(CannotCreateTransactionException.class);
+
+            assertThat(list(context, "maximum").recent())
+                    .extracting(OutcomeView::businessKey, OutcomeView::outcome)
+                    .containsExactly(tuple("late", "not-started"));
+        });
+    }
+
+    @Test
+    void heuristicOutcomeIsListed() {
+        stock.commitFailure = new HeuristicException(HeuristicOutcome.HAZARD, "removed manually");
+        runner.run(context -> {
+            assertThatThrownBy(() -> context.getBean(Orders.class).place(new Order("1"), () -> work(context)))
+                    .isInstanceOf(HeuristicCompletionException.class);
+
+            assertThat(list(context, "removed manually").recent())
+                    .extracting(OutcomeView::outcome)
+                    .containsExactly("mixed");
+            assertThat(count("mixed")).isOne();
+        });
+    }
+
+    @Test
+    void doubtIsReplacedByTheOutcome(CapturedOutput output) {
+        Ledger ledger = new Ledger();
+        runner.withBean(Ledger.class, () -> ledger)
+                .withPropertyValues("distlock.txn.doubt-timeout=1ms")
+                .run(context -> {
+                    AtomicReference<BranchId> branch = new AtomicReference<>();
+                    assertThatThrownBy(() -> context.getBean(Orders.class)
+                                    .place(
+                                            new Order("1"),
+                                            () -> branch.set(
+                                                    ledger.work(context.getBean(TransactionCoordinator.class)))))
+                            .isInstanceOf(InDoubtFailure.class);
+                    assertThat(list(context, "Connection reset").recent())
+                            .extracting(OutcomeView::outcome)
+                            .containsExactly("in-doubt");
+
+                    ledger.branches.put(branch.get(), BranchStatus.COMMITTED);
+
+                    await().atMost(TestTimeout.LIMIT)
+                            .untilAsserted(() -> assertThat(output).containsOnlyOnce("committed after being in doubt"));
+                    assertThat(list(context, "").recent())
+                            .extracting(OutcomeView::outcome)
+                            .containsExactly("committed");
+                });
+    }
+
+    @Test
+    void outcomesCountAndStayVisibleWhileADatabaseHangs() {
+        runner.withPropertyValues("distlock.txn.completion-timeout=1ms").run(context -> {
+            stock.commitFailure = new IllegalStateException("down");
+            stock.outage = new CountDownLatch(1);
+            try {
+                context.getBean(Orders.class).place(new Order("unconfirmed"), () -> work(context));
+                decline(context, "declined", "Sold out");
+
+                assertThat(List.of(count("committed"), count("rolled-back"))).containsOnly(1L);
+                TransactionList list = list(context, "");
+                assertThat(list.partial()).isTrue();
+                assertThat(list.errors().get("stock")).contains("did not respond");
+                assertThat(list.transactions()).extracting(TransactionView::key).contains("unconfirmed");
+                assertThat(list.recent()).extracting(OutcomeView::businessKey).containsExactly("declined");
+            } finally {
+                stock.outage.countDown();
+            }
+        });
+    }
+
+    private long count(String outcome) {
+        return meters.get("distlock.transaction")
+                .tag("outcome", outcome)
+                .timer()
+                .count();
+    }
+
+    private void work(ApplicationContext context) {
+        stock.work(context.getBean(TransactionCoordinator.class));
+    }
+
+    private void decline(ApplicationContext context, String key, String reason) {
+        assertThatThrownBy(() -> context.getBean(Orders.class).place(new Order(key), () -> {
+                    work(context);
+                    throw new IllegalStateException(reason);
+                }))
+                .hasMessage(reason);
+    }
+
+    private static TransactionList list(ApplicationContext context, String filter) {
+        return context.getBean(TransactionsEndpoint.class).transactions(null, filter);
+    }
+
+    record Order(String id) {}
+
+    static class Orders {
+
+        @DistributedTransaction(name = "place", businessKey = "#order.id")
+        void place(@Nullable Order order, Runnable work) {
+            work.run();
+        }
+    }
+
+    static class Misspelled {
+
+        @DistributedTransaction(businessKey = "#ordr.id")
+        void place(Order order) {}
+    }
+
+    static class Ledger extends RecordingParticipant implements OnePhaseParticipant {
+
+        Ledger() {
+            super("ledger");
+        }
+
+        @Override
+        public boolean commitOnePhase(BranchId branch) throws IOException {
+            throw new IOException("Connection reset");
+        }
+    }
+
+    static class Stock extends RecordingParticipant {
+
+        volatile CountDownLatch outage = new CountDownLatch(0);
+
+        Stock() {
+            super("stock");
+        }
+
+        @Override
+        public void rollback(BranchId branch) {
+            if (outage.getCount() > 0) {
+                throw new IllegalStateException("down");
+            }
+            super.rollback(branch);
+        }
+
+        @Override
+        public List<InDoubtBranch> inDoubt(int limit) {
+            try {
+                outage.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return super.inDoubt(limit);
+        }
+    }
+}
