@@ -191,7 +191,7 @@ class IneffectiveLockTests {
 
     @Test
     void beanInKeyIsRejectedWithAdviceForTenants() {
-        assertThat(Application.startFailure(BeanInKey.class).action()).contains("tenant", "LockManager");
+        assertThat(Application.startFailure(BeanInKey.class).action()).contains("ExpressionVariable", "#tenant");
     }
 
     @ParameterizedTest
