@@ -9,7 +9,9 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,6 +48,9 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     private final DataSource router;
     private final String name;
     private final Targets targets;
+
+    /** What replaces each target. Filled before the router is published. */
+    private final List<DataSource> replacements = new ArrayList<>();
 
     /** Whether the router overrides {@code getConnection()}, for example to select a schema. */
     private final boolean preparesConnections;
@@ -105,6 +110,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         } else if (preparesConnections && !replacement.equals(target)) {
             transaction.unknownRouter(name);
         }
+        transaction.routed(Objects.requireNonNullElse(replacement, target), replacements);
         Connection connection =
                 (preparesConnections ? router : Objects.requireNonNullElse(replacement, target)).getConnection();
         if (!isStillResolved(resolved) && !targets.isExempt(target) && RawConnections.isRaw(connection)) {
@@ -126,7 +132,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         joinAll(resolved);
         DataSource fallback = spring.getResolvedDefaultDataSource();
         if (fallback != null) {
-            targets.join(fallback, name + ".(default)");
+            replacements.add(targets.join(fallback, name + ".(default)"));
         }
     }
 
@@ -134,7 +140,8 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     private void joinAll(Map<?, ?> byKey) {
         byKey.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> String.valueOf(entry.getKey())))
-                .forEach(entry -> targets.join((DataSource) entry.getValue(), name + "." + entry.getKey()));
+                .map(entry -> targets.join((DataSource) entry.getValue(), name + "." + entry.getKey()))
+                .forEachOrdered(replacements::add);
     }
 
     /**

@@ -97,6 +97,17 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         return work.getConnection(pool);
     }
 
+    /** A replica is another server, so the comparison of pools by their database misses it. */
+    void routed(DataSource target, List<DataSource> targetsOfRouter) {
+        if (locals.isReadOnly()
+                && work.hasRemainingWrites()
+                && isJoining()
+                && !hasWork(target)
+                && targetsOfRouter.stream().anyMatch(this::hasWork)) {
+            setup.warnings().readOnOtherPool(transaction);
+        }
+    }
+
     void unknownRoute(String router) {
         if (isJoining()) {
             setup.warnings().unknownRoute(transaction, router);
@@ -337,6 +348,12 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     private static String currentMethod() {
         return Objects.requireNonNullElse(
                 TransactionSynchronizationManager.getCurrentTransactionName(), "A local transaction");
+    }
+
+    private boolean hasWork(DataSource target) {
+        return DataSourceProxies.databaseBehind(target)
+                .filter(database -> work.poolsWithWork().contains(database.pool()))
+                .isPresent();
     }
 
     private boolean acceptsWork() {

@@ -134,6 +134,13 @@ final class JoinedWarnings {
                 "If the callback uses the database, pass the routing key in its event and select the route there.");
     }
 
+    void readOnOtherPool(Transaction transaction) {
+        difference(
+                transaction,
+                "runs a read-only method on another pool than its earlier writes. If that is a replica, it cannot see them before the outcome.",
+                "If the method depends on those writes, run it on the primary, for example by calling it from a @Transactional method.");
+    }
+
     void sharedResourceKey(String name) {
         lenient.report(
                 logger,

@@ -93,6 +93,8 @@ final class LocalTransactionStack {
     /** The transaction whose manager is obtaining its connection. */
     private @Nullable Kind beginning;
 
+    private boolean isBeginningReadOnly;
+
     /** Spring's name for each {@code @DistributedTransaction} method. A manager that is not observed replaces it with its own. */
     private final Set<@Nullable String> distributedNames = new HashSet<>();
 
@@ -130,6 +132,13 @@ final class LocalTransactionStack {
 
     boolean isBeginningJoined() {
         return beginning == Kind.JOINED;
+    }
+
+    /** Spring marks the thread only after the manager has obtained its connection. */
+    boolean isReadOnly() {
+        return beginning != null
+                ? isBeginningReadOnly
+                : TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     }
 
     /** Whether only a transaction of an exempt data source keeps work from joining. */
@@ -230,6 +239,7 @@ final class LocalTransactionStack {
             contexts.ifPresent(MethodContexts::detach);
         }
         beginning = kindOf(definition, ofManager);
+        isBeginningReadOnly = definition.isReadOnly();
         return () -> beginning = null;
     }
 
@@ -254,11 +264,15 @@ final class LocalTransactionStack {
     /** Detects a pool that has no proxy, and a connection that was obtained before the distributed transaction began. */
     void beforeCommit(DefaultTransactionStatus status, String manager) {
         if (isJoined(status)
-                && !status.isReadOnly()
+                && (!status.isReadOnly() || work.hasRemainingWrites())
                 && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
                 && jdbc.hasConnectionHolder()
                 && RawConnections.isRaw(jdbc.getConnectionHolder().getConnection())) {
-            warnings.foreignConnection(transaction, manager);
+            if (status.isReadOnly()) {
+                warnings.readOnOtherPool(transaction);
+            } else {
+                warnings.foreignConnection(transaction, manager);
+            }
         }
     }
 
