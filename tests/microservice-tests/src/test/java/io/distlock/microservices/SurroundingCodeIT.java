@@ -122,6 +122,9 @@ class SurroundingCodeIT {
         }
         if (POSTGRES) {
             cases.put("a write to a large object follows the outcome", this::largeObject);
+            cases.put("a local setting of a write ends with its transaction", this::localSettingInWrite);
+            cases.put("a local setting with a bound name is reported", this::boundLocalSetting);
+            cases.put("a local setting in auto-commit mode is reported", this::autoCommittedLocalSetting);
             cases.put("a script that commits is reported", this::committingScript);
         } else {
             cases.put("Spring's incrementer does not repeat after a rollback", this::incrementer);
@@ -308,6 +311,33 @@ class SurroundingCodeIT {
         assertThat(content.get()).isEqualTo("old");
         commit(service, write);
         assertThat(content.get()).isEqualTo("new");
+    }
+
+    private void localSettingInWrite(OrdinaryService service) {
+        commit(service, () -> {
+            service.required(() -> service.jdbc.update("INSERT INTO entry SELECT set_config('app.user', 'a', true)"));
+
+            assertThat(service.jdbc.queryForObject("SELECT current_setting('app.user', true)", String.class))
+                    .isNullOrEmpty();
+        });
+    }
+
+    private void boundLocalSetting(OrdinaryService service) {
+        String warning = "calls set_config with arguments";
+
+        commit(service, () -> {
+            service.required(() -> service.jdbc.queryForList("SELECT set_config('app.tenant', ?, true)", "acme"));
+            assertThat(logged.get()).doesNotContain(warning);
+            service.required(() -> service.jdbc.queryForList("SELECT set_config(?, ?, true)", "app.tenant", "acme"));
+        });
+
+        assertThat(logged.get()).contains(warning);
+    }
+
+    private void autoCommittedLocalSetting(OrdinaryService service) {
+        commit(service, () -> service.jdbc.execute("SET LOCAL app.tenant = 'acme'; INSERT INTO entry VALUES ('a')"));
+
+        assertThat(logged.get()).contains("makes a local setting outside any local transaction");
     }
 
     private void committingScript(OrdinaryService service) {
