@@ -349,7 +349,25 @@ final class JoinedBranch {
                             "releases a database lock before its changes commit, so the next holder can overwrite them.",
                             "Use @DistributedLock, which is held until the outcome, or a row lock.");
         }
-        if (session.isPostgres() && SqlEffect.isCommittingScript(text.sql())) {
+        if (session.isPostgres()) {
+            warnOfPostgresDifferences(local, text);
+        }
+    }
+
+    private void warnOfPostgresDifferences(@Nullable LocalTransaction local, StatementText text) {
+        if (text.hasUnnamedLocalSetting()) {
+            work.context()
+                    .warn(
+                            "calls set_config with arguments that hide its name or scope. A local setting then also applies to later local transactions.",
+                            "Write the name and the scope as literals, as in set_config('app.tenant', ?, true).");
+        }
+        if (local == null && !text.localSettings().isEmpty()) {
+            work.context()
+                    .warn(
+                            "makes a local setting outside any local transaction. It then also applies to later statements.",
+                            "Run the statements that need it in a @Transactional method.");
+        }
+        if (SqlEffect.isCommittingScript(text.sql())) {
             work.context()
                     .warn(
                             "runs a script that contains COMMIT, so a rollback does not undo its changes.",

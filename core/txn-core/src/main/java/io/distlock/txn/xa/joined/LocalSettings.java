@@ -23,6 +23,10 @@ final class LocalSettings {
                     + "|\\bset_config\\s*+\\(\\s*+'([\\w.]++)'\\s*+,(?:[^()',]++|'[^']*+'|\\([^()]*+\\)){1,20}+,\\s*+true\\s*+\\)",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern NOT_FOR_SESSION = Pattern.compile(
+            "\\bset_config\\s*+\\((?!(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+false\\s*+\\))",
+            Pattern.CASE_INSENSITIVE);
+
     private record Setting(String name, @Nullable String value) {}
 
     /** The last change comes first. */
@@ -35,6 +39,11 @@ final class LocalSettings {
                 .map(LocalSettings::nameOf)
                 .filter(name -> !name.matches("transaction(_isolation|_read_only|_deferrable)?"))
                 .toList();
+    }
+
+    /** Whether a {@code set_config} call may be local, although {@link #namesIn} does not find its setting. */
+    static boolean hasUnnamedIn(String sql) {
+        return NOT_FOR_SESSION.matcher(CHANGE.matcher(sql).replaceAll(" ")).find();
     }
 
     /** Reads the current values, before a statement changes them. */

@@ -59,7 +59,11 @@ final class StatementText {
     }
 
     List<String> localSettings() {
-        return effect == SqlEffect.UNKNOWN ? LocalSettings.namesIn(sql) : List.of();
+        return effect == SqlEffect.UNKNOWN || callsSetConfig() ? LocalSettings.namesIn(sql) : List.of();
+    }
+
+    boolean hasUnnamedLocalSetting() {
+        return callsSetConfig() && LocalSettings.hasUnnamedIn(sql);
     }
 
     boolean isDml() {
@@ -80,6 +84,10 @@ final class StatementText {
 
     boolean releasesSessionLock() {
         return effect == SqlEffect.UNKNOWN && UNLOCK.matcher(code()).find();
+    }
+
+    private boolean callsSetConfig() {
+        return effect != SqlEffect.READ && code().contains("set_config") && isDml();
     }
 
     private List<String> names(Pattern pattern) {
