@@ -125,6 +125,7 @@ class SurroundingCodeIT {
             cases.put("a local setting of a write ends with its transaction", this::localSettingInWrite);
             cases.put("a local setting with a bound name is reported", this::boundLocalSetting);
             cases.put("a local setting in auto-commit mode is reported", this::autoCommittedLocalSetting);
+            cases.put("a table that keeps its rows at a local commit is reported", this::tableForOneTransaction);
             cases.put("a script that commits is reported", this::committingScript);
         } else {
             cases.put("Spring's incrementer does not repeat after a rollback", this::incrementer);
@@ -338,6 +339,14 @@ class SurroundingCodeIT {
         commit(service, () -> service.jdbc.execute("SET LOCAL app.tenant = 'acme'; INSERT INTO entry VALUES ('a')"));
 
         assertThat(logged.get()).contains("makes a local setting outside any local transaction");
+    }
+
+    private void tableForOneTransaction(OrdinaryService service) {
+        Runnable create = () -> service.jdbc.execute("CREATE TEMP TABLE IF NOT EXISTS ids (id INT) ON COMMIT DROP");
+
+        rollBack(service, () -> service.required(create));
+
+        assertThat(logged.get()).contains("keeps its rows at a local commit");
     }
 
     private void committingScript(OrdinaryService service) {
