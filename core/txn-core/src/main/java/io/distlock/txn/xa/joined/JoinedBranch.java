@@ -367,6 +367,12 @@ final class JoinedBranch {
                             "makes a local setting outside any local transaction. It then also applies to later statements.",
                             "Run the statements that need it in a @Transactional method.");
         }
+        if (text.createsTableEmptiedAtCommit()) {
+            work.context()
+                    .warn(
+                            "creates a temporary table with ON COMMIT, which keeps its rows at a local commit. Later local transactions see them.",
+                            "Delete its rows before each use.");
+        }
         if (SqlEffect.isCommittingScript(text.sql())) {
             work.context()
                     .warn(

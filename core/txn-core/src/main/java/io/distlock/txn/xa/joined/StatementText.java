@@ -20,6 +20,8 @@ final class StatementText {
     private static final Pattern FUNCTION = Pattern.compile("(?<![\\w$\\P{ASCII}])([\\w$\\P{ASCII}]++)\\s*+\\(");
     private static final Pattern LOCK_OR_QUOTED_FUNCTION = Pattern.compile("\\bfor\\s|\"\\s*+\\(");
     private static final Pattern UNLOCK = Pattern.compile("\\b(?:pg_advisory_unlock\\w*+|release_lock)\\s*+\\(");
+    private static final Pattern EMPTIED_AT_COMMIT = Pattern.compile(
+            "\\bon\\s++commit\\s++delete\\b|\\bif\\s++not\\s++exists\\b[^;]*\\bon\\s++commit\\s++drop\\b");
 
     private final SqlEffect effect;
     private final String sql;
@@ -80,6 +82,13 @@ final class StatementText {
         return effect == SqlEffect.UNKNOWN
                 && QUERY.matcher(code()).matches()
                 && !LOCK_OR_QUOTED_FUNCTION.matcher(code()).find();
+    }
+
+    /** Excludes a plain {@code ON COMMIT DROP}, whose second use fails. */
+    boolean createsTableEmptiedAtCommit() {
+        return effect != SqlEffect.READ
+                && !isDml()
+                && EMPTIED_AT_COMMIT.matcher(code()).find();
     }
 
     boolean releasesSessionLock() {
