@@ -111,6 +111,7 @@ class SurroundingCodeIT {
 
         cases.put("a commit on a second connection is reported", this::secondConnection);
         cases.put("independent work that misses a write is reported", this::missedWrite);
+        cases.put("a missed write is also reported for a list of tables", this::missedWriteInList);
         cases.put("NOT_SUPPORTED does not wait for the branch's row", this::notSupported);
         cases.put("a rollback without synchronization undoes a step", this::withoutSynchronization);
         cases.put("a branch that lost its session commits nothing", this::lostSession);
@@ -232,6 +233,15 @@ class SurroundingCodeIT {
         });
 
         assertThat(logged.get()).contains("reads table 'entry' in independent work");
+    }
+
+    private void missedWriteInList(OrdinaryService service) {
+        rollBack(service, () -> {
+            service.required(() -> service.jdbc.update("INSERT INTO movement VALUES (-1)"));
+            service.in(Propagation.REQUIRES_NEW, () -> service.jdbc.queryForList("SELECT n FROM counter, movement"));
+        });
+
+        assertThat(logged.get()).contains("reads table 'movement' in independent work");
     }
 
     private void notSupported(OrdinaryService service) {

@@ -182,6 +182,19 @@ class MethodContextsTests {
     }
 
     @Test
+    void upsertOfAManagedEntityIsReported(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            query(entities);
+            jdbc.update("INSERT INTO account VALUES (2, 5, 'open')");
+            assertThat(output).doesNotContain(WARNING);
+
+            jdbc.update("MERGE INTO account KEY (id) VALUES (1, 70, 'open')");
+        });
+
+        assertThat(output).contains("changes table 'account' with SQL");
+    }
+
+    @Test
     void callbackThatLosesItsRouteIsReported(CapturedOutput output) {
         for (String routeAtEnd : List.of("west", "east")) {
             assertThat(output).doesNotContain("no longer has the route");
