@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param targets those of the tables that it may change
  * @param routines each with the suffix {@link #ROUTINE}
  */
-record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
+public record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
 
     static final String ROUTINE = "()";
 
@@ -40,7 +40,7 @@ record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
     private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_-]{1,63}(?:\\.[\\p{L}\\p{N}_-]{1,63})?");
 
     /** Empty for procedure calls, DDL, unusual names, and text that the supported databases would split differently. */
-    static Optional<SqlNames> of(String sql) {
+    public static Optional<SqlNames> of(String sql) {
         List<Token> tokens = tokenize(sql);
         return tokens.isEmpty() ? Optional.empty() : new Parser().parse(tokens);
     }

@@ -1,9 +1,12 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.SqlNames;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL of one execution, and what patterns reveal about it. Confined to one thread. */
@@ -15,6 +18,7 @@ final class StatementText {
     private static final Pattern WRITTEN =
             Pattern.compile("\\b(?:into|delete[\\s\\w]{1,30}?from|" + UPDATE + ")" + TABLE);
     private static final Pattern READ = Pattern.compile("\\b(?:from|join|" + UPDATE + ")" + TABLE);
+    private static final Pattern UPSERT = Pattern.compile("\\b(?:(?:do|key)\\s++update|(?:merge|replace)\\s++into)\\b");
     private static final Pattern DML = Pattern.compile("[\\s(]*+(?:select|with|insert|update|delete|merge)\\b");
     private static final Pattern QUERY = Pattern.compile("[\\s(]*+(?:select|with)\\b[^;]*+[;\\s]*+");
     private static final Pattern FUNCTION = Pattern.compile("(?<![\\w$\\P{ASCII}])([\\w$\\P{ASCII}]++)\\s*+\\(");
@@ -57,7 +61,12 @@ final class StatementText {
 
     /** The same estimate for the tables on whose rows the result depends. */
     List<String> readTables() {
-        return names(READ);
+        Stream<String> parsed = SqlNames.of(sql).stream()
+                .flatMap(names -> names.tables().stream().filter(Predicate.not(names.targets()::contains)))
+                .map(table -> table.substring(table.indexOf('.') + 1).toLowerCase(Locale.ROOT));
+        List<String> upserted = UPSERT.matcher(code()).find() ? writtenTables() : List.of();
+        return Stream.concat(Stream.concat(names(READ).stream(), upserted.stream()), parsed)
+                .toList();
     }
 
     List<String> localSettings() {
