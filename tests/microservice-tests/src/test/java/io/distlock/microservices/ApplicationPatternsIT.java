@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -172,6 +173,27 @@ class ApplicationPatternsIT {
                 assertThat(items.free(1)).isEqualTo(99);
             });
             assertThat(items.free(1)).isEqualTo(99);
+        });
+        return run("plain", "initiator");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> discardedPut(CapturedOutput output) {
+        cases.put("put after a transaction-aware eviction and a miss is stored or reported", () -> {
+            Supplier<Cache> tokens =
+                    () -> service.context.getBean("aware", CacheManager.class).getCache("tokens");
+            tokens.get().clear();
+
+            commit(() -> {
+                service.required(() -> tokens.get().evict(1));
+                if (tokens.get().get(1) == null) {
+                    tokens.get().put(1, "token");
+                }
+            });
+
+            if (tokens.get().get(1) == null) {
+                assertThat(output).contains("does not store a value in the transaction-aware cache 'tokens'");
+            }
         });
         return run("plain", "initiator");
     }

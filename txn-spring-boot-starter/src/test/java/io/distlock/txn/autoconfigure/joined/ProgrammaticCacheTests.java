@@ -97,6 +97,15 @@ class ProgrammaticCacheTests {
     }
 
     @Test
+    void cacheInAFieldOfItsOwnClassIsReported(CapturedOutput output) {
+        record Prices(ConcurrentMapCache cache) {}
+        ConcurrentMapCache cache = new ConcurrentMapCache("stock");
+
+        with(cache).withBean("prices", Prices.class, () -> new Prices(cache)).run(context -> assertThat(output)
+                .contains("Bean 'prices' keeps a Cache"));
+    }
+
+    @Test
     void putAfterAnEvictionIsKept() {
         Cache shared = new ConcurrentMapCache("stock");
         with(shared)
