@@ -132,6 +132,14 @@ final class CacheChanges implements JoinedResource {
     /** @param isFill whether the value is the result of a lookup, which the application can compute again */
     void put(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
         if ((missed.remove(new Slot(region, key)) || isFill) && hides(region, key)) {
+            if (!isFill) {
+                warnings.report(
+                        logger,
+                        ("A distributed transaction does not store a value in the transaction-aware cache '%s', because it has evicted"
+                                        + " and missed that entry before, so the value may be outdated.")
+                                .formatted(region.name()),
+                        "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first.");
+            }
             return;
         }
         if (isFull()) {

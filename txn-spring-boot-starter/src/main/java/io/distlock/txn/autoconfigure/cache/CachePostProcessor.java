@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.cache;
 
 import io.distlock.spring.settings.StrictMode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -81,7 +83,9 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
 
     private static boolean hasCacheField(Class<?> owner) {
         try {
-            return ReflectionUtils.findField(owner, null, Cache.class) != null;
+            List<Class<?>> types = new ArrayList<>();
+            ReflectionUtils.doWithFields(owner, field -> types.add(field.getType()));
+            return types.stream().anyMatch(Cache.class::isAssignableFrom);
         } catch (IllegalStateException missingFieldType) {
             return false;
         }
