@@ -58,17 +58,12 @@ final class H2Dialect implements SqlDialect {
 
     @Override
     public String forShare(String alias) {
-        return forUpdate(alias);
+        return forShare();
     }
 
     @Override
-    public String forUpdate(String alias) {
+    public String forShare() {
         return "FOR UPDATE";
-    }
-
-    @Override
-    public String forUpdateSkipLocked(String alias) {
-        return "FOR UPDATE SKIP LOCKED";
     }
 
     @Override

@@ -96,13 +96,8 @@ final class MySqlDialect implements SqlDialect {
     }
 
     @Override
-    public String forUpdate(String alias) {
-        return isMariaDb ? "FOR UPDATE" : "FOR UPDATE OF " + alias;
-    }
-
-    @Override
-    public String forUpdateSkipLocked(String alias) {
-        return forUpdate(alias) + " SKIP LOCKED";
+    public String forShare() {
+        return "LOCK IN SHARE MODE";
     }
 
     // INSERT IGNORE would hide other errors, and ON DUPLICATE KEY UPDATE counts a row that was there like a new one.

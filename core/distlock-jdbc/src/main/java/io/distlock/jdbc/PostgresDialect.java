@@ -68,13 +68,8 @@ final class PostgresDialect implements SqlDialect {
     }
 
     @Override
-    public String forUpdate(String alias) {
-        return "FOR UPDATE OF " + alias;
-    }
-
-    @Override
-    public String forUpdateSkipLocked(String alias) {
-        return forUpdate(alias) + " SKIP LOCKED";
+    public String forShare() {
+        return "FOR SHARE";
     }
 
     // A violated constraint would end the whole transaction.

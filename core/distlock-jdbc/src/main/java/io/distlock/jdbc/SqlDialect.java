@@ -73,11 +73,8 @@ public interface SqlDialect {
      */
     String forShare(String alias);
 
-    /** As {@link #forShare}, for this transaction alone. */
-    String forUpdate(String alias);
-
-    /** As {@link #forUpdate}, without the rows that somebody else has locked. */
-    String forUpdateSkipLocked(String alias);
+    /** As {@link #forShare(String)}, for a query of a single table. Druid's wall filter cannot parse the form with an alias. */
+    String forShare();
 
     /**
      * Ends an INSERT that shall do nothing where its key is taken, after waiting for an uncommitted row. Empty where a taken key undoes the

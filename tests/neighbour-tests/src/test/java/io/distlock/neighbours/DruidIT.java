@@ -10,8 +10,13 @@ import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.engine.BranchReport;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -67,6 +72,32 @@ class DruidIT {
                             .containsExactlyInAnyOrder("shipped lamp", "released desk"));
                     assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT token FROM distlock_fence"))
                             .hasSize(1);
+                });
+        assertOnlyProbesWereRejected(pool, output);
+    }
+
+    /** Locks the row of a finished branch, which a transaction does only if recovery overtakes it. */
+    @Test
+    void wallAcceptsARepeatedConfirm(CapturedOutput output) throws SQLException {
+        DruidDataSource pool = pool("stat,wall");
+        JdbcApplication.runner()
+                .withBean(DataSource.class, () -> pool)
+                .withBean(JdbcApplication.Stock.class)
+                .withBean(JdbcApplication.Shop.class)
+                .run(context -> {
+                    RunningEngine engine = context.getBean(TransactionEngines.class).engine("");
+                    List<BranchReport> branches = new ArrayList<>();
+                    context.getBean(JdbcApplication.Shop.class)
+                            .buy("chair", () -> branches.addAll(engine.engine().reports().get(0).branches()));
+                    BranchId branch = branches.get(0).branch();
+
+                    engine.participants().stream()
+                            .filter(participant -> participant.name().equals(branch.participant()))
+                            .findFirst()
+                            .orElseThrow()
+                            .commit(branch);
+
+                    assertThat(context.getBean(JdbcApplication.Stock.class).outcomes()).containsExactly("shipped chair");
                 });
         assertOnlyProbesWereRejected(pool, output);
     }

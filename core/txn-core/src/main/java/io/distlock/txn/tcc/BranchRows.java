@@ -47,8 +47,6 @@ final class BranchRows {
               (transaction_id, branch, participant, state, arguments, left_millis, created_at, updated_at)
             VALUES (?, ?, ?, ?, ?, ?, %1$s, %1$s)""";
     private static final String SELECT = "SELECT state, arguments FROM distlock_txn_branch WHERE " + KEY;
-    private static final String SELECT_LOCKING =
-            "SELECT state, arguments FROM distlock_txn_branch b WHERE " + KEY + " ";
     private static final String SELECT_TIME = "SELECT updated_at FROM distlock_txn_branch WHERE " + KEY_AND_STATE + "?";
     private static final String UPDATE =
             "UPDATE distlock_txn_branch SET state = ?, updated_at = %1$s WHERE " + KEY_AND_STATE + "?";
@@ -125,7 +123,7 @@ final class BranchRows {
                 ? select(
                         connection,
                         branch,
-                        SELECT_LOCKING + SqlDialect.of(connection).forShare("b"))
+                        SELECT + " " + SqlDialect.of(connection).forShare())
                 : find(connection, branch);
     }
 
@@ -159,7 +157,7 @@ final class BranchRows {
                 || select(
                                 connection,
                                 branch,
-                                SELECT_LOCKING + SqlDialect.of(connection).forUpdateSkipLocked("b"))
+                                SELECT + " FOR UPDATE SKIP LOCKED")
                         .isPresent();
     }
 
