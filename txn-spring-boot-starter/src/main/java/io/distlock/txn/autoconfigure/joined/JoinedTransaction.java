@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -155,7 +156,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
-    public void beforeAutoCommittedWrite(List<String> tables) {
+    public void beforeAutoCommittedWrite(Predicate<String> tables) {
         locals.beforeAutoCommittedWrite(tables);
     }
 

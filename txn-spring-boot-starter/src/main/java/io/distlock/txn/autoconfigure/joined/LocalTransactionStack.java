@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -186,7 +187,7 @@ final class LocalTransactionStack {
         contextsOfMethod().filter(any -> !isVote).ifPresent(MethodContexts::beforeCommit);
     }
 
-    void beforeAutoCommittedWrite(List<String> tables) {
+    void beforeAutoCommittedWrite(Predicate<String> tables) {
         contextsOfMethod().ifPresent(method -> method.beforeOtherWrite(tables));
     }
 

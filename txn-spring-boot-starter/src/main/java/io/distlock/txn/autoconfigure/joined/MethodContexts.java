@@ -83,14 +83,14 @@ final class MethodContexts {
     }
 
     /** Without a transaction, the next query would return a new entity with the change. */
-    void beforeOtherWrite(List<String> tables) {
+    void beforeOtherWrite(Predicate<String> tables) {
         TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(context -> HAS_HIBERNATE && !tables.isEmpty() && isOwnedByMethod(context))
+                .filter(context -> HAS_HIBERNATE && isOwnedByMethod(context))
                 .flatMap(context -> entitiesOf(holderOf(context)).stream())
-                .flatMap(entities -> DetachedEntities.tablesOf(entities).filter(tables::contains))
+                .flatMap(entities -> DetachedEntities.tablesOf(entities).filter(tables))
                 .findFirst()
                 .ifPresent(table -> warnings.accept(
-                        "changes table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated entity, which can overwrite the change."
+                        "may change table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated entity, which can overwrite the change."
                                 .formatted(table),
                         "Run the SQL in a @Transactional method."));
     }

@@ -178,7 +178,7 @@ class MethodContextsTests {
             jdbc.update("UPDATE account SET balance = 1");
         });
 
-        assertThat(output).contains("changes table 'account' with SQL").doesNotContain("table 'note'");
+        assertThat(output).contains("may change table 'account' with SQL").doesNotContain("table 'note'");
     }
 
     @Test
@@ -191,7 +191,20 @@ class MethodContextsTests {
             jdbc.update("MERGE INTO account KEY (id) VALUES (1, 70, 'open')");
         });
 
-        assertThat(output).contains("changes table 'account' with SQL");
+        assertThat(output).contains("may change table 'account' with SQL");
+    }
+
+    @Test
+    void procedureIsReportedWhileAnEntityIsManaged(CapturedOutput output) {
+        inTransaction((entities, local) -> {
+            jdbc.execute("CALL SESSION_ID()");
+            assertThat(output).doesNotContain(WARNING);
+
+            query(entities);
+            jdbc.execute("{call SESSION_ID()}");
+        });
+
+        assertThat(output).contains("may change table 'account' with SQL");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.util.List;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -206,8 +207,13 @@ final class JoinedHandle implements InvocationHandler {
         }
         boolean writes = effect == SqlEffect.WRITE || !text.writtenTables().isEmpty();
         if (writes && autoCommit) {
-            work.context().beforeAutoCommittedWrite(text.readTables());
+            List<String> tables = text.readTables();
+            if (!tables.isEmpty()) {
+                work.context().beforeAutoCommittedWrite(tables::contains);
+            }
             warnIfInsideOtherTransaction();
+        } else if (autoCommit && text.isCall()) {
+            work.context().beforeAutoCommittedWrite(table -> true);
         }
         hasLocalWrites |= writes && !autoCommit;
         return branch.execute(local, text, () -> session.execute(branch.borrowed(), text, autoCommit, execution));

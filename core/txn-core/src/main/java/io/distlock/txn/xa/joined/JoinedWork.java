@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,8 +42,8 @@ public final class JoinedWork {
         /** Called before a statement is created. */
         void beforeStatement();
 
-        /** Called before a statement in auto-commit mode writes to the branch, with the tables whose existing rows it uses, in lower case. */
-        void beforeAutoCommittedWrite(List<String> tables);
+        /** Called before a statement in auto-commit mode writes to the branch, with a test of the tables whose existing rows it may use, in lower case. */
+        void beforeAutoCommittedWrite(Predicate<String> tables);
 
         /** Called before the application or its manager commits a handle. */
         void beforeLocalCommit();

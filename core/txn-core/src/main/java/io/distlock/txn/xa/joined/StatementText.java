@@ -20,6 +20,7 @@ final class StatementText {
     private static final Pattern READ = Pattern.compile("\\b(?:from|join|" + UPDATE + ")" + TABLE);
     private static final Pattern UPSERT = Pattern.compile("\\b(?:(?:do|key)\\s++update|(?:merge|replace)\\s++into)\\b");
     private static final Pattern DML = Pattern.compile("[\\s(]*+(?:select|with|insert|update|delete|merge)\\b");
+    private static final Pattern CALL = Pattern.compile("[\\s{?=]*+call\\b");
     private static final Pattern QUERY = Pattern.compile("[\\s(]*+(?:select|with)\\b[^;]*+[;\\s]*+");
     private static final Pattern FUNCTION = Pattern.compile("(?<![\\w$\\P{ASCII}])([\\w$\\P{ASCII}]++)\\s*+\\(");
     private static final Pattern LOCK_OR_QUOTED_FUNCTION = Pattern.compile("\\bfor\\s|\"\\s*+\\(");
@@ -75,6 +76,11 @@ final class StatementText {
 
     boolean hasUnnamedLocalSetting() {
         return callsSetConfig() && LocalSettings.hasUnnamedIn(sql);
+    }
+
+    /** A procedure can change any table. */
+    boolean isCall() {
+        return effect == SqlEffect.UNKNOWN && CALL.matcher(code()).lookingAt();
     }
 
     boolean isDml() {
