@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -67,8 +68,17 @@ final class CacheChanges implements JoinedResource {
 
     /** Returns null unless this thread's work is part of a distributed transaction. Costs one thread-local read if there is none. */
     static @Nullable CacheChanges current(StrictMode warnings) {
+        return ofThread(warnings, ThreadTransaction::defersCommits);
+    }
+
+    /** As {@link #current}, and also in independent work that follows a write of the transaction. */
+    static @Nullable CacheChanges enclosing(StrictMode warnings) {
+        return ofThread(warnings, thread -> thread.defersCommits() || (thread.isBypassed() && thread.mayHaveWritten()));
+    }
+
+    private static @Nullable CacheChanges ofThread(StrictMode warnings, Predicate<ThreadTransaction> applies) {
         ThreadTransaction thread = ThreadTransaction.current().orElse(null);
-        if (thread == null || !thread.defersCommits()) {
+        if (thread == null || !applies.test(thread)) {
             return null;
         }
         CacheChanges current =
@@ -119,6 +129,16 @@ final class CacheChanges implements JoinedResource {
             postponing.add(region);
             attempt(region, eviction);
         }
+    }
+
+    /** Such an eviction is not repeated, because it may belong to the independent work's own writes. */
+    void evictedIndependently(Region region) {
+        warnings.report(
+                logger,
+                ("Independent work evicts from cache '%s' while its distributed transaction has uncommitted writes. If the eviction is"
+                                + " for those writes, another request can cache the old value again.")
+                        .formatted(region.name()),
+                "Evict in the method that writes, not in one with REQUIRES_NEW or NOT_SUPPORTED.");
     }
 
     void evictLater(Region region, Object key, Runnable eviction) {

@@ -82,7 +82,7 @@ final class CacheManagerProxies {
     }
 
     private @Nullable Object getCache(MethodInvocation invocation) throws Throwable {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.enclosing(warnings);
         if (changes == null) {
             return invocation.proceed();
         }

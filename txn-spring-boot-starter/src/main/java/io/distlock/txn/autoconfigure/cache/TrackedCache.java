@@ -134,6 +134,10 @@ final class TrackedCache implements Cache {
         CacheChanges changes = CacheChanges.current(warnings);
         if (changes == null) {
             eviction.run();
+            CacheChanges enclosing = CacheChanges.enclosing(warnings);
+            if (enclosing != null) {
+                enclosing.evictedIndependently(region);
+            }
         } else {
             changes.evict(region, key, eviction);
         }

@@ -33,7 +33,7 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
     @Override
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.enclosing(warnings);
         if (changes == null) {
             return super.getCaches(context, resolver);
         }

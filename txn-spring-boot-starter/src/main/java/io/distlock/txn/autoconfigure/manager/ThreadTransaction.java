@@ -89,10 +89,12 @@ public final class ThreadTransaction {
 
     /** Whether the thread's current work commits later than it would without a distributed transaction. */
     public boolean defersCommits() {
-        return !isPlainJta
-                && !ending
-                && !RunningStep.isActive()
-                && joined().stream().noneMatch(JoinedResource::isBypassed);
+        return !isPlainJta && !ending && !RunningStep.isActive() && !isBypassed();
+    }
+
+    /** Whether the thread is in a local transaction that is independent of this one. */
+    public boolean isBypassed() {
+        return joined().stream().anyMatch(JoinedResource::isBypassed);
     }
 
     /** Whether a rollback may undo something, here or in a called service. */

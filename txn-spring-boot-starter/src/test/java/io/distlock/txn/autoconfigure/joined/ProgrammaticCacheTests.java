@@ -87,6 +87,25 @@ class ProgrammaticCacheTests {
     }
 
     @Test
+    void independentEvictionIsReportedAfterAWrite(CapturedOutput output) {
+        with(new ConcurrentMapCache("stock")).run(context -> {
+            TransactionTemplate independent = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            independent.setPropagationBehaviorName("PROPAGATION_NOT_SUPPORTED");
+            Runnable evict = () -> independent.executeWithoutResult(
+                    status -> context.getBean(CacheManager.class).getCache("stock").evict("a"));
+
+            commit(context, () -> {
+                evict.run();
+                assertThat(output).doesNotContain("Independent work evicts");
+                JoinedApplication.insert(context.getBean(DataSource.class), "new");
+                evict.run();
+            });
+
+            assertThat(output).contains("Independent work evicts from cache 'stock'");
+        });
+    }
+
+    @Test
     void cacheInAFieldIsReported(CapturedOutput output) {
         record Prices(Cache cache) {}
         Cache cache = new ConcurrentMapCache("stock");
