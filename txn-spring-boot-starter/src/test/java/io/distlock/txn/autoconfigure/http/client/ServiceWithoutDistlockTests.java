@@ -6,6 +6,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTran
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,31 @@ class ServiceWithoutDistlockTests {
 
         assertThat(stock.requests("/ids")).hasSize(1).noneMatch(StubServer.Received::hasTransaction);
         assertThat(warnings.text()).doesNotContain("does not undo");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/ids, /payment, /ids/next", "/ids, '', /ids/next", "'', /payment, /next", "'', '', "})
+    void independentGroupDoesNotHideAnotherOneAtItsGateway(String ids, String payment, @Nullable String quietPath) {
+        try (StubServer gateway = StubServer.plain()) {
+            calling(stock)
+                    .withPropertyValues(
+                            "distlock.txn.independent-services=ids",
+                            "spring.http.serviceclient.ids.base-url=" + gateway.url() + ids,
+                            "spring.http.serviceclient.payment.base-url=" + gateway.url() + payment)
+                    .run(context -> {
+                        if (quietPath != null) {
+                            assertThat(inTransaction(
+                                            context, Client.REST_CLIENT.post(context, gateway.url() + quietPath)))
+                                    .isNull();
+                            assertThat(warnings.text()).doesNotContain("does not undo");
+                        }
+                        assertThat(inTransaction(
+                                        context, Client.REST_CLIENT.post(context, gateway.url() + "/payment/charge")))
+                                .isNull();
+                    });
+        }
+
+        assertThat(warnings.text()).contains("does not undo");
     }
 
     @Test
