@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.spring.settings.NearestName;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,8 @@ final class ServiceNames {
     boolean isIndependent(OutgoingRequest request) {
         URI uri = request.uri();
         return !independent.isEmpty()
-                && (of(request).anyMatch(independent::contains)
+                && (ofClientAndHost(request).anyMatch(independent::contains)
+                        || isOfIndependentGroup(request)
                         || independentUrls.of(uri).isPresent());
     }
 
@@ -82,12 +84,31 @@ final class ServiceNames {
 
     /** The names of the request's Feign client, HTTP service group and host. */
     Stream<String> of(OutgoingRequest request) {
+        return Stream.concat(ofClientAndHost(request), groupsOf(request).stream());
+    }
+
+    /** A request does not reveal its group, and several groups can have the URL of one gateway. */
+    private boolean isOfIndependentGroup(OutgoingRequest request) {
+        List<String> groups = groupsOf(request);
+        return request.clientName().isEmpty() && !groups.isEmpty() && independent.containsAll(groups);
+    }
+
+    /** Returns the groups with the longest base URL that covers the request. */
+    private List<String> groupsOf(OutgoingRequest request) {
         String url = request.origin() + request.uri().getRawPath() + "/";
-        Stream<String> groups = groupUrls.entrySet().stream()
-                .filter(group -> url.startsWith(group.getValue()))
-                .map(Map.Entry::getKey);
+        String longest = groupUrls.values().stream()
+                .filter(url::startsWith)
+                .max(Comparator.comparingInt(String::length))
+                .orElse("");
+        return groupUrls.entrySet().stream()
+                .filter(group -> group.getValue().equals(longest))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static Stream<String> ofClientAndHost(OutgoingRequest request) {
         return Stream.concat(
-                Stream.concat(request.clientName().stream(), groups),
+                request.clientName().stream(),
                 ofHost(String.valueOf(request.uri().getRawAuthority())));
     }
 
