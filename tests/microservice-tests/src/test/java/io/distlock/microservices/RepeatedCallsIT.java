@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.lock.DistributedLock;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
 import io.distlock.txn.engine.Failure;
@@ -31,10 +32,12 @@ import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfigur
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -102,6 +105,7 @@ class RepeatedCallsIT {
                             "spring.datasource.url=" + cluster.url("shop"),
                             "distlock.txn.log.scope=shared",
                             "distlock.txn.lock-wait=10s",
+                            "distlock.fencing.jdbc.enabled=" + !name.equals("account"),
                             "distlock.txn.xa.enabled=" + name.equals("account")));
         }
         // A call by address joins only once the caller has read that address from the registry.
@@ -135,6 +139,23 @@ class RepeatedCallsIT {
         });
 
         assertThat(List.of(valueOf("item"), valueOf("cart"))).containsOnly(1);
+    }
+
+    @Test
+    void fencedWorkOnDifferentTablesCommits() throws Exception {
+        Locked locked = SERVICES.get("stock").getBean(Locked.class);
+
+        inTransaction(() -> {
+            call("order", "stock", "a", () -> locked.run("item", TAKE));
+            call("order", "stock", "b", () -> locked.run("cart", FILL));
+        });
+
+        assertThat(List.of(valueOf("item"), valueOf("cart"))).containsOnly(1);
+        assertThat(cluster.jdbc("shop")
+                        .sql("SELECT lock_id FROM distlock_fence")
+                        .query(String.class)
+                        .list())
+                .containsExactlyInAnyOrder("table:item", "table:cart");
     }
 
     @Test
@@ -566,7 +587,17 @@ class RepeatedCallsIT {
                 .single();
     }
 
+    static class Locked {
+
+        @DistributedLock(name = "table", key = "#table", waitTime = "1m")
+        @Transactional
+        public void run(String table, String sql) {
+            jdbc("stock").execute(sql);
+        }
+    }
+
     @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
+    @Import(Locked.class)
     @RestController
     static class Service {
 
