@@ -20,6 +20,9 @@ public final class TableConflicts {
     private static final int READS_MAX = 30;
     private static final String ANY_TABLE = "*";
 
+    /** Each row belongs to one lock, so work under different locks is independent. */
+    private static final Set<String> FENCES = Set.of("distlock_fence");
+
     /** A query of the catalog would change their results. */
     private static final Pattern USES_PREVIOUS_STATEMENT =
             Pattern.compile("\\b(?:row_count|found_rows)\\s*\\(", Pattern.CASE_INSENSITIVE);
@@ -67,7 +70,7 @@ public final class TableConflicts {
             return undetermined("this statement is a procedure call, DDL or other SQL that is not analyzed");
         }
         Set<String> used = union(statement.tables(), statement.routines());
-        if (used.isEmpty()) {
+        if (used.isEmpty() || statement.tables().equals(FENCES)) {
             return Optional.empty();
         }
         if (written.isEmpty()) {
