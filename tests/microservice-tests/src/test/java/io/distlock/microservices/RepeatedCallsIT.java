@@ -75,6 +75,7 @@ class RepeatedCallsIT {
         schema.add(
                 "CREATE TABLE grandchild (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES child (id) ON DELETE CASCADE)");
         schema.add("CREATE VIEW levels AS SELECT n FROM item");
+        schema.add("CREATE VIEW Übersicht AS SELECT n FROM item");
         schema.addAll(
                 DatabaseServer.isPostgres()
                         ? List.of(
@@ -180,6 +181,7 @@ class RepeatedCallsIT {
                     """
     UPDATE item SET n = 1    | SELECT 1 FROM cart, item | Both use table 'item'
     UPDATE item SET n = 1    | SELECT n FROM levels     | because 'levels' is a view
+    UPDATE item SET n = 1    | SELECT n FROM Übersicht  | bersicht' is a view
     UPDATE levels SET n = 1  | SELECT n FROM item       | because 'levels' is a view
     UPDATE item SET n = 1    | SELECT total()           | routine 'total()'
     UPDATE item SET n = 1    | CALL take()              | this statement is a procedure call
