@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The tables and routines that a statement names. It can list too many, such as common table expressions, but never too few. A name keeps
- * its qualifier, and is in lower case unless it was quoted.
+ * its qualifier. Unless it was quoted, its ASCII letters are in lower case; PostgreSQL folds no others in UTF-8.
  *
  * @param tables all that it uses
  * @param targets those of the tables that it may change
@@ -86,8 +85,18 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
             if (first == '"' || first == '`') {
                 return new Token("", text.substring(1, text.length() - 1));
             }
-            String word = first == '\'' ? "" : text.toLowerCase(Locale.ROOT);
+            String word = first == '\'' ? "" : fold(text);
             return new Token(word, SqlEffect.isWordPart(first) ? word : "");
+        }
+
+        private static String fold(String text) {
+            char[] letters = text.toCharArray();
+            for (int i = 0; i < letters.length; i++) {
+                if (letters[i] <= Byte.MAX_VALUE) {
+                    letters[i] = Character.toLowerCase(letters[i]);
+                }
+            }
+            return new String(letters);
         }
 
         boolean is(String text) {
