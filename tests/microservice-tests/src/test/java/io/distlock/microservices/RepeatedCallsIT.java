@@ -11,6 +11,7 @@ import io.distlock.txn.autoconfigure.http.TargetInstances;
 import io.distlock.txn.engine.Failure;
 import io.distlock.txn.history.RecentOutcome;
 import java.sql.PreparedStatement;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -216,6 +217,18 @@ class RepeatedCallsIT {
                 }));
 
         assertThat(output).containsPattern("WARN.*in service 'account'.*Both use table 'item'");
+    }
+
+    /** Released versions checked a statement only when it was created. */
+    @Test
+    void plainStatementThatWasCreatedBeforeACallOnlyWarnsUnderJta(CapturedOutput output) throws Exception {
+        Cluster.inTransaction(SERVICES.get("account"), () -> jdbc("account").execute((Statement reused) -> {
+            call("account", "stock", "b", () -> jdbc("stock").execute(FILL));
+            return reused.execute("UPDATE cart SET n = 5 WHERE id = 2");
+        }));
+
+        assertThat(valueOf("cart")).isOne();
+        assertThat(output).containsPattern("WARN.*in service 'account'.*Both use table 'cart'");
     }
 
     @Test
