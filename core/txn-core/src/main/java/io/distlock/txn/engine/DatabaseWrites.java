@@ -173,6 +173,11 @@ public final class DatabaseWrites {
                 || own.values().stream().anyMatch(branch -> branch.hasWritten().getAsBoolean());
     }
 
+    /** Counts the writes that called services have reported. It only grows. */
+    public int calleeWriteCount() {
+        return ofCallees.size();
+    }
+
     /**
      * Reports a conflict before a statement. A rejection dooms the transaction, so that catching it does not help.
      *

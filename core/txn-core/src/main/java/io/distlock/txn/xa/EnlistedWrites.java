@@ -54,7 +54,7 @@ final class EnlistedWrites {
         return watch((Statement) Objects.requireNonNull(call.run()), effect);
     }
 
-    /** A call can have written since the statement was prepared with these arguments. */
+    /** A call can have written since the statement was created. The first argument is its SQL, if any. */
     void beforeExecution(@Nullable Object @Nullable [] creation) {
         if (writes != null && creation != null && creation[0] instanceof String sql) {
             writes.warnOfUse(
@@ -73,6 +73,10 @@ final class EnlistedWrites {
 
     private void beforeStatement(String sql, SqlEffect effect) {
         conflicts.check(Objects.requireNonNull(writes), database, connection, sql);
+        track(sql, effect);
+    }
+
+    private void track(String sql, SqlEffect effect) {
         if (effect != SqlEffect.READ) {
             warnIfCommitting(sql);
             written.add(sql);
@@ -92,6 +96,8 @@ final class EnlistedWrites {
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     private Object watch(Statement statement, SqlEffect least) {
+        DatabaseWrites known = Objects.requireNonNull(writes);
+        int atCreation = known.calleeWriteCount();
         return Proxy.newProxyInstance(
                 EnlistedWrites.class.getClassLoader(), new Class<?>[] {Statement.class}, (proxy, method, arguments) -> {
                     String name = method.getName();
@@ -101,7 +107,13 @@ final class EnlistedWrites {
                     if ((name.startsWith("execute") || name.equals("addBatch"))
                             && arguments != null
                             && arguments[0] instanceof String sql) {
-                        beforeStatement(sql, least.and(SqlEffect.of(sql)));
+                        SqlEffect effect = least.and(SqlEffect.of(sql));
+                        if (known.calleeWriteCount() == atCreation) {
+                            beforeStatement(sql, effect);
+                        } else {
+                            beforeExecution(arguments);
+                            track(sql, effect);
+                        }
                     }
                     return Invocations.forward(statement, method, arguments);
                 });
