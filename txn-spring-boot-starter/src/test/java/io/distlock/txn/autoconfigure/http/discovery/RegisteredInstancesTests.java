@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.distlock.devservers.TestTimeout;
 import java.net.URI;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.cloud.client.DefaultServiceInstance;
@@ -26,7 +28,23 @@ class RegisteredInstancesTests {
         }
     }
 
-    private record ExactRegistry(String name) implements DiscoveryClient {
+    /** Commands to a URL without a port wait for this lookup, up to once per second. */
+    @Test
+    void hostWithADomainDoesNotListAllServices() {
+        ExactRegistry registry = new ExactRegistry("stock");
+        try (RegisteredInstances instances =
+                new RegisteredInstances(() -> List.of(registry), List.of(), System::nanoTime)) {
+            assertThat(instances.of("stock.example.test")).isEmpty();
+        }
+
+        assertThat(registry.listings()).hasValue(0);
+    }
+
+    private record ExactRegistry(String name, AtomicInteger listings) implements DiscoveryClient {
+
+        ExactRegistry(String name) {
+            this(name, new AtomicInteger());
+        }
 
         @Override
         public String description() {
@@ -42,6 +60,7 @@ class RegisteredInstancesTests {
 
         @Override
         public List<String> getServices() {
+            listings.incrementAndGet();
             return List.of(name);
         }
     }
