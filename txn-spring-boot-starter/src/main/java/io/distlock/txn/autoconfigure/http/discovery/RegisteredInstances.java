@@ -97,7 +97,8 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
     /** Calls match a name in any case, so their commands must find it too. Most registries compare names exactly. */
     private List<ServiceInstance> lookUp(String service) {
         List<ServiceInstance> exact = lookUpExactly(service);
-        if (!exact.isEmpty()) {
+        // A host with a domain is rarely registered, and its commands would keep waiting for the list of all services.
+        if (!exact.isEmpty() || service.contains(".")) {
             return exact;
         }
         return Stream.concat(
