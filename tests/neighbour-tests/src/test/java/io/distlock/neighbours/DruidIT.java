@@ -85,10 +85,14 @@ class DruidIT {
                 .withBean(JdbcApplication.Stock.class)
                 .withBean(JdbcApplication.Shop.class)
                 .run(context -> {
-                    RunningEngine engine = context.getBean(TransactionEngines.class).engine("");
+                    RunningEngine engine =
+                            context.getBean(TransactionEngines.class).engine("");
                     List<BranchReport> branches = new ArrayList<>();
                     context.getBean(JdbcApplication.Shop.class)
-                            .buy("chair", () -> branches.addAll(engine.engine().reports().get(0).branches()));
+                            .buy(
+                                    "chair",
+                                    () -> branches.addAll(
+                                            engine.engine().reports().get(0).branches()));
                     BranchId branch = branches.get(0).branch();
 
                     engine.participants().stream()
@@ -97,7 +101,8 @@ class DruidIT {
                             .orElseThrow()
                             .commit(branch);
 
-                    assertThat(context.getBean(JdbcApplication.Stock.class).outcomes()).containsExactly("shipped chair");
+                    assertThat(context.getBean(JdbcApplication.Stock.class).outcomes())
+                            .containsExactly("shipped chair");
                 });
         assertOnlyProbesWereRejected(pool, output);
     }

@@ -154,10 +154,7 @@ final class BranchRows {
     /** Locks an existing row without waiting; false if another transaction has locked it, as with {@link #lockShared}. */
     boolean tryLock(Connection connection, BranchId branch) throws SQLException {
         return !Isolation.hasSharedLocks(connection)
-                || select(
-                                connection,
-                                branch,
-                                SELECT + " FOR UPDATE SKIP LOCKED")
+                || select(connection, branch, SELECT + " FOR UPDATE SKIP LOCKED")
                         .isPresent();
     }
 

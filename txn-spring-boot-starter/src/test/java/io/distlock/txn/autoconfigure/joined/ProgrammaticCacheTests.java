@@ -89,10 +89,11 @@ class ProgrammaticCacheTests {
     @Test
     void independentEvictionIsReportedAfterAWrite(CapturedOutput output) {
         with(new ConcurrentMapCache("stock")).run(context -> {
-            TransactionTemplate independent = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            TransactionTemplate independent =
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             independent.setPropagationBehaviorName("PROPAGATION_NOT_SUPPORTED");
-            Runnable evict = () -> independent.executeWithoutResult(
-                    status -> context.getBean(CacheManager.class).getCache("stock").evict("a"));
+            Runnable evict = () -> independent.executeWithoutResult(status ->
+                    context.getBean(CacheManager.class).getCache("stock").evict("a"));
 
             commit(context, () -> {
                 evict.run();
