@@ -125,7 +125,9 @@ class LockWaitIT {
                     .isInstanceOf(DataAccessException.class);
         }
 
-        assertThat(output.toString().substring(logged)).contains(CAUSE, "distlock.txn.lock-wait");
+        assertThat(output.toString().substring(logged))
+                .contains(CAUSE, "distlock.txn.lock-wait in the service that owns the row")
+                .doesNotContain("likely cause is a deadlock");
     }
 
     @ParameterizedTest

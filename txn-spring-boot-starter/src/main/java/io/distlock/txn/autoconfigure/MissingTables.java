@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,11 @@ public final class MissingTables {
 
     /** ISO/IEC 9075-2, section 24: syntax error or access rule violation, so also a table that is not there. */
     private static final String REFUSED = "42";
+
+    private static final Pattern MYSQL_DDL_DENIED = Pattern.compile("\\b(?:CREATE|REFERENCES) command denied");
+    private static final String GRANT_DDL =
+            "The user of the DataSource may not create distlock's tables. Run GRANT CREATE, REFERENCES ON <database>.* TO <user>,"
+                    + " or create the tables in a migration and set distlock.initialize-schema=never.";
 
     private MissingTables() {}
 
@@ -35,7 +41,12 @@ public final class MissingTables {
         }
         return find(failure, MissingTables::isRefused)
                 .map(refused -> new TransactionConfigurationException(
-                        what + ": " + refused.getMessage(), action(platform(dataSource))));
+                        what + ": " + refused.getMessage(),
+                        MYSQL_DDL_DENIED
+                                        .matcher(String.valueOf(refused.getMessage()))
+                                        .find()
+                                ? GRANT_DDL
+                                : action(platform(dataSource))));
     }
 
     private static String action(String platform) {

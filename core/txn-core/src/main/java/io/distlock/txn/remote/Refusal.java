@@ -40,8 +40,8 @@ public record Refusal(Reason reason, String message) {
         /** Its branches could never ask this process's log for the decision. */
         OTHER_LOG(
                 409,
-                "Transaction %s is decided in another log than that of this service. Either set distlock.txn.log.scope=service in the initiating service"
-                        + " and list it in distlock.txn.services (or distlock.txn.http.services) here, or give both the same distlock.txn.log.jdbc.url"),
+                "Transaction %s is decided in another log than that of this service. Check that distlock.txn.services (or distlock.txn.http.services)"
+                        + " lists the initiating service here, without a typo. That service needs distlock.txn.log.scope=service, unless both have the same distlock.txn.log.jdbc.url"),
         NO_SERVICE_LOG(404, "This service has no log of its own: distlock.txn.log.scope is not 'service'"),
         NO_COORDINATOR(404, "Transaction %s has no live coordinator"),
         FINISHED(409, "Transaction %s is decided already"),

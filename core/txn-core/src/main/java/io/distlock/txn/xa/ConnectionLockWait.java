@@ -115,7 +115,7 @@ public final class ConnectionLockWait {
         }
         String message =
                 ("Transaction %s timed out waiting for a row lock; its limit is %d ms. If the row is in high demand, shorten the"
-                                + " transactions or raise distlock.txn.lock-wait. If transactions wait for each other, make them call services"
+                                + " transactions or raise distlock.txn.lock-wait in the service that owns the row. If transactions wait for each other, make them call services"
                                 + " and update rows in the same order.")
                         .formatted(transaction.id(), limit.toMillis());
         if (!earlierCalls.isEmpty()) {
