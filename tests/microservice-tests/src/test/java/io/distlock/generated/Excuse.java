@@ -68,7 +68,7 @@ enum Excuse {
                                 Release.ROLLBACK,
                                 Release.NOTHING,
                                 Sql.FAILING);
-            case SHARED_ROLLBACK -> step.is("secondConnection");
+            case SHARED_ROLLBACK -> step.is("secondConnection") || OWN_MANAGER.isAbout(step);
             case ABORTED_BRANCH -> step.is("failingStatement") || step.hasAny(Sql.FAILING, Ending.FAILING_STATEMENT);
         };
     }
