@@ -48,6 +48,53 @@ groups:
             Its resources on {{ $labels.instance }} remain locked. GET /actuator/transactions names the participant or
             service that it waits for. Restore that component; recovery then completes the branch.
 
+      # The initiator reports this, because a called service that is down reports nothing.
+      - alert: DistlockCommitUnconfirmed
+        expr: distlock_transaction_unconfirmed_age_seconds > 30
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A commit of {{ $labels.instance }} is still unconfirmed after {{ $value | humanizeDuration }}'
+          description: >-
+            The rows of that branch can remain locked. GET /actuator/transactions names the service or participant. Restore it,
+            and the commit completes. Runbook: "A service is down and rows are locked".
+
+      # One alert for each pair of services, if no instance of the first reaches the second.
+      - alert: DistlockServiceUnreachable
+        expr: max without (instance) (distlock_transaction_service_reachable) == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }} cannot reach service {{ $labels.target }} or its database'
+          description: >-
+            Transactions that call it roll back, and the prepared branches of its transactions keep their locks.
+            GET /actuator/health/transactions shows the cause. Runbook: "A service is down and rows are locked".
+
+      - alert: DistlockLogUnreachable
+        expr: distlock_transaction_log_reachable == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach its decision log'
+          description: >-
+            It can neither commit nor recover transactions. Restore the database or the servers of the log {{ $labels.log }}.
+            Runbook: "A database is down".
+
+      # Business refusals count too. Set the share above your normal one.
+      - alert: DistlockRollbackRateHigh
+        expr: |
+          sum by (job, name) (increase(distlock_transaction_seconds_count{outcome="rolled-back"}[5m]))
+            / sum by (job, name) (increase(distlock_transaction_seconds_count[5m])) > 0.25
+          and sum by (job, name) (increase(distlock_transaction_seconds_count{outcome="rolled-back"}[5m])) >= 10
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the transactions "{{ $labels.name }}" roll back'
+          description: >-
+            GET /actuator/transactions lists their causes as "recent". Runbook: "Why did this order roll back?".
+
       - alert: DistlockHeuristicOutcome
         expr: |
           increase(distlock_transaction_heuristic_total[1d]) > 0
@@ -70,7 +117,7 @@ groups:
           summary: 'A committed message of {{ $labels.job }} has been undelivered for {{ $value | humanizeDuration }}'
           description: >-
             The broker is unavailable or rejects the message. GET /actuator/transactions shows the last error. Messages
-            stay in the database, and are delivered once the cause is fixed.
+            stay in the database, and are delivered once the cause is fixed. Runbook: "Kafka or RabbitMQ is down".
 
       - alert: DistlockConsensusUnknown
         expr: increase(distlock_consensus_unknowns_total[10m]) > 0

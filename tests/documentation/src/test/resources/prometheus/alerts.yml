@@ -156,3 +156,61 @@ tests:
       - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
         eval_time: 50m
         exp_samples: [{labels: '{alertname="DistlockConsensusNodeQuarantined", node="c"}', value: 1}]
+
+  - name: an unconfirmed commit is an alert after 30 s
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_unconfirmed_age_seconds{instance="a", log="jdbc"}
+        values: 0+15x8 0x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
+        eval_time: 30s
+      - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
+        eval_time: 3m
+
+  - name: a service is unreachable only if no instance reaches it
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_service_reachable{job="order", instance="a", target="account"}
+        values: 0x20
+      - series: distlock_transaction_service_reachable{job="order", instance="b", target="account"}
+        values: 1x7 0x12
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockServiceUnreachable", alertstate="firing"})
+        eval_time: 90s
+      - expr: count(ALERTS{alertname="DistlockServiceUnreachable", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{value: 1}]
+
+  - name: a log that misses one ping is no alert
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_log_reachable{instance="a", log="jdbc"}
+        values: NaN 1 0 1x4 0x12
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockLogUnreachable", alertstate="firing"})
+        eval_time: 30s
+      - expr: count(ALERTS{alertname="DistlockLogUnreachable", alertstate="firing"})
+        eval_time: 1m
+      - expr: count(ALERTS{alertname="DistlockLogUnreachable", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{value: 1}]
+
+  - name: only a large share of rollbacks is an alert
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_seconds_count{job="order", instance="a", name="place", outcome="committed"}
+        values: 0+20x40 800x20
+      - series: distlock_transaction_seconds_count{job="order", instance="a", name="place", outcome="rolled-back"}
+        values: 0+2x40 100+20x19
+      - series: distlock_transaction_seconds_count{job="order", instance="a", name="rare", outcome="rolled-back"}
+        values: 0x30 1x30
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{value: 1}]

@@ -31,6 +31,9 @@ import io.distlock.txn.spi.Vote;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import io.distlock.txn.autoconfigure.ServiceReachability;
+import java.util.Optional;
+import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,6 +80,7 @@ final class MeteredApplication {
                     PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
                     lockIsLostAndTheStoreAway(context);
                     participantActsAgainstTheDecision(context);
+                    context.getBean(TransactionCoordinator.class).begin(TransactionOptions.of("declined")).rollback();
                     nodeForgets(context);
                     Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> everythingIsMetered(registry));
                     scraped[0] = registry.scrape();
@@ -133,6 +137,21 @@ final class MeteredApplication {
         @Bean
         MemoryNodes memoryNodes() {
             return new MemoryNodes();
+        }
+
+        @Bean
+        ServiceReachability unreachableAccount() {
+            return new ServiceReachability() {
+                @Override
+                public Set<String> services() {
+                    return Set.of("account");
+                }
+
+                @Override
+                public Optional<Boolean> isReachable(String service) {
+                    return Optional.of(false);
+                }
+            };
         }
 
         @Bean

@@ -7,7 +7,10 @@ import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.ServiceLogClient;
+import io.distlock.txn.autoconfigure.ServiceReachability;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -28,7 +31,7 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Connects to the logs of the other services, and probes them so that a wrong address shows before a crash needs it. Thread-safe. */
 final class ServiceLogs
-        implements HealthDetails, ApplicationContextAware, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
+        implements HealthDetails, ServiceReachability, ApplicationContextAware, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceLogs.class);
 
@@ -36,6 +39,9 @@ final class ServiceLogs
 
     /** Services start in any order, so the first failures are expected. */
     private static final int FAILURES_BEFORE_WARNING = 3;
+
+    private static final String NOT_CHECKED = "not checked yet";
+    private static final String REACHABLE = "reachable";
 
     private final RemoteCalls calls;
     private final ServiceLogClient client;
@@ -59,7 +65,7 @@ final class ServiceLogs
         threads.setKeepAliveTime(1, TimeUnit.MINUTES);
         threads.allowCoreThreadTimeOut(true);
         if (scope == LogScope.SERVICE) {
-            services.runtimes().keySet().forEach(service -> reachability.put(service, "not checked yet"));
+            services.runtimes().keySet().forEach(service -> reachability.put(service, NOT_CHECKED));
             reachability.keySet().removeIf(self::equalsIgnoreCase);
         }
     }
@@ -71,6 +77,18 @@ final class ServiceLogs
     @Override
     public Map<String, Object> details() {
         return reachability.isEmpty() ? Map.of() : Map.of("serviceLogs", new TreeMap<>(reachability));
+    }
+
+    @Override
+    public Set<String> services() {
+        return Set.copyOf(reachability.keySet());
+    }
+
+    @Override
+    public Optional<Boolean> isReachable(String service) {
+        return Optional.ofNullable(reachability.get(service))
+                .filter(state -> !state.equals(NOT_CHECKED))
+                .map(REACHABLE::equals);
     }
 
     @Override
@@ -95,7 +113,7 @@ final class ServiceLogs
         var unused = client.probe(service).whenComplete((id, failure) -> {
             String cause =
                     failure == null ? "" : OutsideText.of(Objects.requireNonNullElse(failure.getCause(), failure));
-            reachability.put(service, failure == null ? "reachable" : "unreachable: " + cause);
+            reachability.put(service, failure == null ? REACHABLE : "unreachable: " + cause);
             if (failure != null && attempt == FAILURES_BEFORE_WARNING) {
                 log.warn(
                         "The log of service '{}' is unreachable, so branches of its transactions cannot be recovered here: {}",

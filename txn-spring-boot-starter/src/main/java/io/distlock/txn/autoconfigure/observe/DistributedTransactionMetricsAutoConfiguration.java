@@ -2,6 +2,9 @@ package io.distlock.txn.autoconfigure.observe;
 
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.ServiceReachability;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -23,6 +26,11 @@ public final class DistributedTransactionMetricsAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     TransactionMetrics transactionMetrics(MeterRegistry registry) {
-        return new TransactionMetrics(registry);
+        return new TransactionMetrics(registry, System::nanoTime);
+    }
+
+    @Bean
+    SmartInitializingSingleton transactionServiceMetrics(TransactionMetrics metrics, ObjectProvider<ServiceReachability> probes) {
+        return () -> probes.forEach(metrics::register);
     }
 }

@@ -6,20 +6,27 @@ import io.distlock.txn.engine.TransactionListener;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
+import io.distlock.txn.autoconfigure.ServiceReachability;
+import io.distlock.txn.engine.TransactionState;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** Meters what engines have open and in doubt. Thread-safe. */
+/** Registers gauges for open, unconfirmed and in-doubt work, and for the reachability of logs and services. Thread-safe. */
 final class TransactionMetrics implements TransactionEngineCustomizer {
 
     private final MeterRegistry registry;
+    private final LongSupplier nanoTime;
+    private final Map<String, LogProbe> probes = new ConcurrentHashMap<>();
     private final Map<String, RunningEngine> engines = new ConcurrentHashMap<>(); // the newest of each log
 
-    TransactionMetrics(MeterRegistry registry) {
+    TransactionMetrics(MeterRegistry registry, LongSupplier nanoTime) {
         this.registry = registry;
+        this.nanoTime = nanoTime;
     }
 
     @Override
@@ -54,6 +61,42 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
                 .description("Age of the oldest in-doubt branch")
                 .tag("log", log)
                 .register(registry);
+        TimeGauge.builder(
+                        "distlock.transaction.unconfirmed.age",
+                        this,
+                        TimeUnit.MILLISECONDS,
+                        all -> all.of(log, TransactionMetrics::oldestUnconfirmedMillis))
+                .description("Age of the oldest committed transaction of this process that a branch has not confirmed")
+                .tag("log", log)
+                .register(registry);
+        probes.put(log, new LogProbe(engine.log()::ping, nanoTime));
+        Gauge.builder(
+                        "distlock.transaction.log.reachable",
+                        probes,
+                        all -> Objects.requireNonNull(all.get(log)).read())
+                .description("Whether the decision log responded to the latest ping")
+                .tag("log", log)
+                .register(registry);
+    }
+
+    void register(ServiceReachability reachability) {
+        for (String service : reachability.services()) {
+            Gauge.builder(
+                            "distlock.transaction.service.reachable",
+                            () -> reachability.isReachable(service).map(is -> is ? 1.0 : 0.0).orElse(Double.NaN))
+                    .description("Whether another service and its decision log responded to the latest probe")
+                    .tag("target", service)
+                    .register(registry);
+        }
+    }
+
+    private static double oldestUnconfirmedMillis(RunningEngine engine) {
+        return engine.engine().reports().stream()
+                .filter(report -> report.state() == TransactionState.COMMITTING)
+                .filter(report -> report.branches().stream().anyMatch(branch -> branch.lastFailure().isPresent()))
+                .mapToLong(report -> report.age().toMillis())
+                .max()
+                .orElse(0);
     }
 
     private double of(String log, ToDoubleFunction<RunningEngine> value) {

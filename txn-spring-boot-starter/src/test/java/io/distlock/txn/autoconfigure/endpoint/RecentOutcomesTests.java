@@ -29,6 +29,8 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
+import io.micrometer.core.instrument.Gauge;
+import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -251,6 +253,22 @@ class RecentOutcomesTests {
                 stock.outage.countDown();
             }
         });
+    }
+
+    @Test
+    void initiatorReportsAnUnconfirmedCommit() {
+        runner.withConfiguration(AutoConfigurations.of(DistributedTransactionMetricsAutoConfiguration.class))
+                .withBean(MeterRegistry.class, () -> meters)
+                .withPropertyValues("distlock.txn.completion-timeout=1ms")
+                .run(context -> {
+                    stock.commitFailure = new IllegalStateException("down");
+                    context.getBean(Orders.class).place(new Order("unconfirmed"), () -> work(context));
+                    Gauge age = meters.get("distlock.transaction.unconfirmed.age").gauge();
+
+                    await().atMost(TestTimeout.LIMIT).until(() -> age.value() > 0);
+                    stock.commitFailure = null;
+                    await().atMost(TestTimeout.LIMIT).until(() -> age.value() == 0);
+                });
     }
 
     private long count(String outcome) {

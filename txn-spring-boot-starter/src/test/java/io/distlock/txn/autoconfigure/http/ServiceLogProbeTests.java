@@ -33,6 +33,7 @@ class ServiceLogProbeTests {
             parent.registerBean(SmartInitializingSingleton.class, () -> () -> {
                 child.refresh();
                 assertThat(signed).hasValue(0);
+                assertThat(parent.getBean(ServiceLogs.class).isReachable("stock")).isEmpty();
             });
 
             parent.refresh();
@@ -40,6 +41,7 @@ class ServiceLogProbeTests {
             await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(
                             parent.getBean(ServiceLogs.class).details().toString())
                     .contains("stock=unreachable"));
+            assertThat(parent.getBean(ServiceLogs.class).isReachable("stock")).contains(false);
         }
     }
 
