@@ -197,9 +197,9 @@ public final class ServiceLogClient implements ForeignLogs {
                         "It may not run distlock yet. Check its distlock.txn.log.scope, its secret, and that distlock.txn.http.targets.%s.url includes its context path"
                                 .formatted(service);
                 };
-        return new DecisionLogException(
-                "Service '%s' responded to a log request with status %d and no valid signature. %s"
-                        .formatted(service, status, advice));
+        String unsigned = status >= 502 && status <= 504 ? "" : " and no valid signature";
+        return new DecisionLogException("Service '%s' responded to a log request with status %d%s. %s"
+                .formatted(service, status, unsigned, advice));
     }
 
     private static DecisionLogException unexpected(TransactionId transaction, LogAnswer answer) {

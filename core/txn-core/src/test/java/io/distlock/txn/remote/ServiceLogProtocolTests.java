@@ -141,7 +141,7 @@ class ServiceLogProtocolTests {
     void unavailableLogIsNotReportedAsMisconfiguration() {
         log.close();
 
-        assertUnknown(client.abort(id), "log database is unavailable");
+        assertUnknown(client.abort(id), "status 503. The service or its log database is unavailable");
     }
 
     @Test

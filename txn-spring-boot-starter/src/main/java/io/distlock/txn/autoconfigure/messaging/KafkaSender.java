@@ -38,6 +38,9 @@ import org.springframework.kafka.core.ProducerFactory;
  */
 final class KafkaSender implements AutoCloseable {
 
+    /** Kafka's own text suggests a missing topic. Clients before 4.0 do not report the broker's response, so they can mean either. */
+    private static final String UNREACHABLE = "Kafka is probably down or unreachable: no broker has confirmed the topic. ";
+
     static final String CLIENT_ID = "distlock-messages";
 
     /** How long a record waits for its partition or for buffer space, unless {@code max.block.ms} is shorter. */
@@ -298,11 +301,11 @@ final class KafkaSender implements AutoCloseable {
                 failed(error);
             } else if (waitedMillis >= session.waitMillis) {
                 String text = String.valueOf(failure.getMessage()).replaceFirst("\\b0 ms", waitedMillis + " ms");
-                failed(new TimeoutException(
-                        text,
-                        cause == null && lacksPartition(producer)
-                                ? new UnknownTopicOrPartitionException(text)
-                                : cause));
+                if (cause == null && lacksPartition(producer)) {
+                    cause = new UnknownTopicOrPartitionException(text);
+                }
+                boolean isUnanswered = cause == null && text.contains("not present in metadata");
+                failed(new TimeoutException(isUnanswered ? UNREACHABLE + text : text, cause));
             } else {
                 long pause = Math.max(PAUSE_MIN_MILLIS, Math.min(waitedMillis, PAUSE_MAX_MILLIS));
                 CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, Runnable::run)
