@@ -22,6 +22,7 @@ import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.HeuristicOutcomeException;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.ServiceReachability;
 import io.distlock.txn.autoconfigure.messaging.DiscardingBroker;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
@@ -31,11 +32,10 @@ import io.distlock.txn.spi.Vote;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import io.distlock.txn.autoconfigure.ServiceReachability;
-import java.util.Optional;
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -80,7 +80,9 @@ final class MeteredApplication {
                     PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
                     lockIsLostAndTheStoreAway(context);
                     participantActsAgainstTheDecision(context);
-                    context.getBean(TransactionCoordinator.class).begin(TransactionOptions.of("declined")).rollback();
+                    context.getBean(TransactionCoordinator.class)
+                            .begin(TransactionOptions.of("declined"))
+                            .rollback();
                     nodeForgets(context);
                     Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> everythingIsMetered(registry));
                     scraped[0] = registry.scrape();

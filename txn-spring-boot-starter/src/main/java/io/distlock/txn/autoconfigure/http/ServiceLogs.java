@@ -4,15 +4,15 @@ import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.LogScope;
 import io.distlock.txn.autoconfigure.OutsideText;
+import io.distlock.txn.autoconfigure.ServiceReachability;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.ServiceLogClient;
-import io.distlock.txn.autoconfigure.ServiceReachability;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.Set;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +31,11 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Connects to the logs of the other services, and probes them so that a wrong address shows before a crash needs it. Thread-safe. */
 final class ServiceLogs
-        implements HealthDetails, ServiceReachability, ApplicationContextAware, ApplicationListener<ContextRefreshedEvent>, AutoCloseable {
+        implements HealthDetails,
+                ServiceReachability,
+                ApplicationContextAware,
+                ApplicationListener<ContextRefreshedEvent>,
+                AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceLogs.class);
 

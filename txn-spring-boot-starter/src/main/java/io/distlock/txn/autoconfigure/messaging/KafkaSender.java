@@ -38,8 +38,9 @@ import org.springframework.kafka.core.ProducerFactory;
  */
 final class KafkaSender implements AutoCloseable {
 
-    /** Kafka's own text suggests a missing topic. Clients before 4.0 do not report the broker's response, so they can mean either. */
-    private static final String UNREACHABLE = "Kafka is probably down or unreachable: no broker has confirmed the topic. ";
+    /** Kafka's own text suggests a missing topic, but a broker's response to that effect would be the cause of the timeout. */
+    private static final String UNREACHABLE =
+            "Kafka is probably down or unreachable: no broker has confirmed the topic. ";
 
     static final String CLIENT_ID = "distlock-messages";
 

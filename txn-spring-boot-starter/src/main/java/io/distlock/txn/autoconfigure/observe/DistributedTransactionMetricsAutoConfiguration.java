@@ -1,11 +1,11 @@
 package io.distlock.txn.autoconfigure.observe;
 
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
-import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.ServiceReachability;
+import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -30,7 +30,8 @@ public final class DistributedTransactionMetricsAutoConfiguration {
     }
 
     @Bean
-    SmartInitializingSingleton transactionServiceMetrics(TransactionMetrics metrics, ObjectProvider<ServiceReachability> probes) {
+    SmartInitializingSingleton transactionServiceMetrics(
+            TransactionMetrics metrics, ObjectProvider<ServiceReachability> probes) {
         return () -> probes.forEach(metrics::register);
     }
 }

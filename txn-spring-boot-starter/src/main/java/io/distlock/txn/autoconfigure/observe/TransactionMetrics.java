@@ -1,19 +1,19 @@
 package io.distlock.txn.autoconfigure.observe;
 
 import io.distlock.txn.autoconfigure.RunningEngine;
+import io.distlock.txn.autoconfigure.ServiceReachability;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.engine.TransactionListener;
+import io.distlock.txn.engine.TransactionState;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
-import io.distlock.txn.autoconfigure.ServiceReachability;
-import io.distlock.txn.engine.TransactionState;
-import java.util.Objects;
-import java.util.function.LongSupplier;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /** Registers gauges for open, unconfirmed and in-doubt work, and for the reachability of logs and services. Thread-safe. */
@@ -70,10 +70,8 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
                 .tag("log", log)
                 .register(registry);
         probes.put(log, new LogProbe(engine.log()::ping, nanoTime));
-        Gauge.builder(
-                        "distlock.transaction.log.reachable",
-                        probes,
-                        all -> Objects.requireNonNull(all.get(log)).read())
+        Gauge.builder("distlock.transaction.log.reachable", probes, all -> Objects.requireNonNull(all.get(log))
+                        .read())
                 .description("Whether the decision log responded to the latest ping")
                 .tag("log", log)
                 .register(registry);
@@ -81,9 +79,10 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
 
     void register(ServiceReachability reachability) {
         for (String service : reachability.services()) {
-            Gauge.builder(
-                            "distlock.transaction.service.reachable",
-                            () -> reachability.isReachable(service).map(is -> is ? 1.0 : 0.0).orElse(Double.NaN))
+            Gauge.builder("distlock.transaction.service.reachable", () -> reachability
+                            .isReachable(service)
+                            .map(is -> is ? 1.0 : 0.0)
+                            .orElse(Double.NaN))
                     .description("Whether another service and its decision log responded to the latest probe")
                     .tag("target", service)
                     .register(registry);
@@ -93,7 +92,8 @@ final class TransactionMetrics implements TransactionEngineCustomizer {
     private static double oldestUnconfirmedMillis(RunningEngine engine) {
         return engine.engine().reports().stream()
                 .filter(report -> report.state() == TransactionState.COMMITTING)
-                .filter(report -> report.branches().stream().anyMatch(branch -> branch.lastFailure().isPresent()))
+                .filter(report -> report.branches().stream()
+                        .anyMatch(branch -> branch.lastFailure().isPresent()))
                 .mapToLong(report -> report.age().toMillis())
                 .max()
                 .orElse(0);

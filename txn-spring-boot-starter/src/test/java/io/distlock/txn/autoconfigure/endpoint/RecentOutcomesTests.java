@@ -18,19 +18,19 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.OnePhaseParticipant;
 import io.micrometer.common.KeyValue;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
-import io.micrometer.core.instrument.Gauge;
-import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -263,7 +263,8 @@ class RecentOutcomesTests {
                 .run(context -> {
                     stock.commitFailure = new IllegalStateException("down");
                     context.getBean(Orders.class).place(new Order("unconfirmed"), () -> work(context));
-                    Gauge age = meters.get("distlock.transaction.unconfirmed.age").gauge();
+                    Gauge age =
+                            meters.get("distlock.transaction.unconfirmed.age").gauge();
 
                     await().atMost(TestTimeout.LIMIT).until(() -> age.value() > 0);
                     stock.commitFailure = null;

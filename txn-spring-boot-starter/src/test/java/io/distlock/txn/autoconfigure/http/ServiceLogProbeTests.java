@@ -33,7 +33,8 @@ class ServiceLogProbeTests {
             parent.registerBean(SmartInitializingSingleton.class, () -> () -> {
                 child.refresh();
                 assertThat(signed).hasValue(0);
-                assertThat(parent.getBean(ServiceLogs.class).isReachable("stock")).isEmpty();
+                assertThat(parent.getBean(ServiceLogs.class).isReachable("stock"))
+                        .isEmpty();
             });
 
             parent.refresh();

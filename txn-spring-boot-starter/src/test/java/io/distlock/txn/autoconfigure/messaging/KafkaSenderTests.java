@@ -62,6 +62,17 @@ class KafkaSenderTests {
     }
 
     @Test
+    void timeoutWithoutAResponseNamesTheBroker() {
+        StubProducer producer = new StubProducer(callback ->
+                callback.onCompletion(null, new TimeoutException("Topic not present in metadata after 0 ms")));
+
+        assertThat(start(producer).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withMessageContaining("Kafka is probably down or unreachable");
+    }
+
+    @Test
     void timeoutKeepsItsCause() {
         assertThat(refusedBecauseOf(new UnknownTopicOrPartitionException("unknown"))
                         .result())
