@@ -88,22 +88,26 @@ class ProgrammaticCacheTests {
 
     @Test
     void independentEvictionIsReportedAfterAWrite(CapturedOutput output) {
-        with(new ConcurrentMapCache("stock")).run(context -> {
-            TransactionTemplate independent =
-                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            independent.setPropagationBehaviorName("PROPAGATION_NOT_SUPPORTED");
-            Runnable evict = () -> independent.executeWithoutResult(status ->
-                    context.getBean(CacheManager.class).getCache("stock").evict("a"));
+        runner().withUserConfiguration(OpenInViewTests.Accounts.class)
+                .withBean(CacheManager.class, ConcurrentMapCacheManager::new)
+                .run(context -> {
+                    TransactionTemplate independent =
+                            new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                    independent.setPropagationBehaviorName("PROPAGATION_NOT_SUPPORTED");
+                    Runnable evict =
+                            () -> independent.executeWithoutResult(status -> context.getBean(CacheManager.class)
+                                    .getCache("stock")
+                                    .evict("a"));
 
-            commit(context, () -> {
-                evict.run();
-                assertThat(output).doesNotContain("Independent work evicts");
-                JoinedApplication.insert(context.getBean(DataSource.class), "new");
-                evict.run();
-            });
+                    commit(context, () -> {
+                        evict.run();
+                        assertThat(output).doesNotContain("Independent work evicts");
+                        JoinedApplication.insert(context.getBean(DataSource.class), "new");
+                        evict.run();
+                    });
 
-            assertThat(output).contains("Independent work evicts from cache 'stock'");
-        });
+                    assertThat(output).contains("Independent work evicts from cache 'stock'");
+                });
     }
 
     @Test
