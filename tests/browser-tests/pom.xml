@@ -28,6 +28,12 @@
     </dependency>
     <dependency>
       <groupId>io.distlock</groupId>
+      <artifactId>microservices</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.distlock</groupId>
       <artifactId>txn-jdbc-spring-boot-starter</artifactId>
       <scope>test</scope>
     </dependency>

@@ -9,6 +9,7 @@ const INTERVAL_MILLIS = 2000; // between two questions; longer where the answers
 const LONGEST_INTERVAL_MILLIS = 30000;
 const ANSWER_MILLIS = 15000;
 const ROWS = 100; // that are shown at once
+const OUTCOME_ROWS = 20;
 const PAGE_SIZE = 1000; // of a store's list of locks, as many as the endpoint gives
 const LISTING_REQUESTS = 4; // per store and refresh; the endpoint limits the work of each
 const TRANSACTIONS_MAX = 1000;
@@ -280,6 +281,19 @@ function moreButton(shown, all, onclick) {
         element('button', {type: 'button', onclick}, `Show ${Math.min(ROWS, all - shown)} more`));
 }
 
+/** Sets the filter of a view, and reloads it after a pause in typing. */
+function searchField(view, placeholder, label) {
+    return element('label', {class: 'search'}, element('span', {class: 'unseen'}, label), element('input', {
+        type: 'search', id: 'filter', placeholder, autocomplete: 'off', spellcheck: 'false', value: view.filter,
+        oninput: event => {
+            view.filter = event.target.value;
+            view.rows = ROWS;
+            clearTimeout(view.typing);
+            view.typing = setTimeout(() => poll.now(), TYPING_MILLIS);
+        }
+    }));
+}
+
 // ---- locks
 
 const locks = {
@@ -378,15 +392,6 @@ const locks = {
         this.headline = element('h1');
         this.subline = element('p', {class: 'subline'});
         this.notes = element('div');
-        const search = element('input', {
-            type: 'search', id: 'filter', placeholder: 'Name, key or process', autocomplete: 'off', spellcheck: 'false', value: this.filter,
-            oninput: event => {
-                this.filter = event.target.value;
-                this.rows = ROWS;
-                clearTimeout(this.typing);
-                this.typing = setTimeout(() => poll.now(), TYPING_MILLIS);
-            }
-        });
         const choice = (scope, label) => element('label', {},
             element('input', {
                 type: 'radio', name: 'scope', value: scope, checked: this.scope === scope,
@@ -408,7 +413,7 @@ const locks = {
             element('div', {class: 'tools'},
                 element('fieldset', {class: 'choice'}, element('legend', {class: 'unseen'}, 'Locks of'),
                     choice('cluster', 'All processes'), choice('local', 'This process')),
-                element('label', {class: 'search'}, element('span', {class: 'unseen'}, 'Filter by name, key or process'), search)),
+                searchField(this, 'Name, key or process', 'Filter by name, key or process')),
             this.notes, this.table, this.rest);
     },
 
@@ -596,9 +601,9 @@ const NEEDS_A_PERSON = 5;
 /** What a transaction is at, in plain words; the most urgent first. */
 function situation(transaction) {
     const decision = transaction.decision;
-    const open = transaction.branches.filter(branch => branch.state !== 'ended');
+    const open = openBranches(transaction);
     const failing = open.find(branch => branch.lastError);
-    const names = open.map(placeOf).join(', ');
+    const names = placesOf(open);
     if (decision?.heuristics.length) {
         return {urgency: NEEDS_A_PERSON, label: 'Heuristic outcome', text: `${decision.heuristics.map(placeOf).join(', ')} completed independently of the decision. Check the data for inconsistencies.`};
     }
@@ -618,7 +623,10 @@ function situation(transaction) {
             : {urgency: ageOf(transaction) > 30 ? 2 : 0, label: 'Sending', text: 'Committed; messages are waiting for the broker.'};
     }
     if (failing) {
-        return {urgency: 3, label: 'Stuck', text: `${placeOf(failing)} has not confirmed the ${isCommit(transaction) ? 'commit' : 'rollback'}: ${plain(failing.lastError)}`};
+        const text = `${placeOf(failing)} has not confirmed the ${isCommit(transaction) ? 'commit' : 'rollback'}: ${plain(failing.lastError)}`;
+        // A call that failed without a vote has usually not reached its service.
+        const isFailedCall = !isCommit(transaction) && open.every(branch => branch.target && !branch.holdsLocks);
+        return isFailedCall ? {urgency: 1, label: 'Rolling back', text} : {urgency: 3, label: 'Stuck', text};
     }
     if (decision && transaction.state === 'active') {
         return {urgency: 0, label: 'Aborted', text: 'The method is still running; its caller will get an exception.'};
@@ -644,7 +652,44 @@ function transactionTitle(transaction) {
     if (transaction.waitingFor?.service) {
         return `Transaction of service ${visible(transaction.waitingFor.service)}`;
     }
-    return visible(transaction.name ?? (transaction.state === 'sending' ? 'Committed transaction' : 'Transaction from another process'));
+    const unnamed = transaction.state === 'sending' ? 'Committed transaction'
+        : transaction.local ? 'Transaction of this process' : 'Transaction from another process';
+    return withKey(transaction.name ?? unnamed, transaction.businessKey);
+}
+
+function withKey(name, businessKey) {
+    return visible(businessKey ? `${name} \u00b7 ${businessKey}` : name);
+}
+
+function openBranches(transaction) {
+    return transaction.branches.filter(branch => branch.state !== 'ended' && !branch.placeholder);
+}
+
+function holdsLocks(transaction) {
+    return transaction.branches.some(branch => branch.holdsLocks);
+}
+
+/** Transactions with the same value have the same cause. Error texts differ in their IDs, times and attempts. */
+function causeOf(transaction) {
+    const {urgency, label, text} = transaction.situation;
+    const branch = openBranches(transaction).find(open => open.lastError);
+    if (urgency === NEEDS_A_PERSON || !(branch || transaction.waitingFor)) {
+        return transaction.id;
+    }
+    return JSON.stringify([label, holdsLocks(transaction), branch ? placeOf(branch) : transaction.waitingFor.service, text.replace(/\S*\d\S*/g, '')]);
+}
+
+/** Returns the first transaction of each cause with the number of the others. The others follow it only if their cause is expanded. */
+function grouped(all, expanded) {
+    const groups = new Map();
+    for (const transaction of all) {
+        const cause = causeOf(transaction);
+        (groups.get(cause) ?? groups.set(cause, []).get(cause)).push(transaction);
+    }
+    return [...groups].flatMap(([cause, [first, ...others]]) => {
+        const isExpanded = expanded.has(cause);
+        return [{...first, group: {cause, others: others.length, isExpanded}}, ...isExpanded ? others : []];
+    });
 }
 
 function isSending(branch) {
@@ -669,26 +714,47 @@ function placeOf(branch) {
     return visible(branch.target ?? branch.participant);
 }
 
+function placesOf(branches) {
+    return [...new Set(branches.map(placeOf))].join(', ');
+}
+
+function needsAttention(transaction) {
+    return transaction.situation.urgency > 1;
+}
+
+/** Among the transactions that need attention, those that block other requests come first. */
+function byPriority(one, other) {
+    const blocks = transaction => needsAttention(transaction) && holdsLocks(transaction);
+    return blocks(other) - blocks(one) || other.situation.urgency - one.situation.urgency || ageOf(other) - ageOf(one);
+}
+
 const transactions = {
     id: 'transactions',
     title: 'Transactions',
     isWatched: true,
+    filter: '',
     rows: ROWS,
+    outcomeRows: OUTCOME_ROWS,
+    expanded: new Set(), // of causes
 
-    async load() {
-        const answer = await ask(settings.endpoints.transactions.path, {limit: TRANSACTIONS_MAX});
+    async load(isSuperseded = () => false) {
+        const filter = this === current ? this.filter.trim() : ''; // the badge of a hidden view counts all transactions
+        const answer = await ask(settings.endpoints.transactions.path, {limit: TRANSACTIONS_MAX, filter});
+        if (isSuperseded()) {
+            return;
+        }
         const all = answer.transactions.map(transaction => ({...transaction, situation: situation(transaction)}));
-        all.sort((one, other) => other.situation.urgency - one.situation.urgency || ageOf(other) - ageOf(one));
-        const notes = Object.entries(answer.errors ?? {}).map(([name, error]) => `${visible(name)} could not be queried: ${visible(error)}`);
+        all.sort(byPriority);
+        const notes = errorNotes(answer.errors);
         if (all.length >= TRANSACTIONS_MAX || answer.partial && !notes.length) {
             notes.push('The listing limit was reached. There may be more open transactions.');
         }
-        this.data = {all, notes};
+        this.data = {all, notes, filter, recent: answer.recent ?? [], hasErrors: errorNotes(answer.errors).length > 0};
     },
 
     badge() {
-        const urgent = this.data.all.filter(transaction => transaction.situation.urgency > 1).length;
-        return {text: (urgent || this.data.all.length).toLocaleString('en') + (this.data.notes.length ? '+' : ''), isUrgent: urgent > 0};
+        const urgent = this.data.all.filter(needsAttention).length;
+        return {text: (urgent || this.data.all.length).toLocaleString('en') + (this.data.notes.length ? '+' : ''), isUrgent: urgent > 0 || this.data.hasErrors};
     },
 
     create(place) {
@@ -697,31 +763,64 @@ const transactions = {
         this.notes = element('div');
         this.list = element('ul', {class: 'transactions'});
         this.rest = element('div');
-        place.replaceChildren(element('div', {class: 'title'}, this.headline, this.subline), this.notes, this.list, this.rest);
+        this.outcomes = element('ul', {class: 'outcomes'});
+        this.outcomesRest = element('div');
+        place.replaceChildren(
+            element('div', {class: 'title'}, this.headline, this.subline),
+            element('div', {class: 'tools'}, searchField(this, 'Business key, ID, service or cause', 'Search transactions and recent outcomes')),
+            this.notes, this.list, this.rest,
+            element('section', {class: 'recent'}, element('h2', {}, 'Recent outcomes'), this.outcomes, this.outcomesRest));
     },
 
     show() {
-        const {all, notes} = this.data;
-        const urgent = all.filter(transaction => transaction.situation.urgency > 1).length;
+        const {all, notes, filter} = this.data;
+        const urgent = all.filter(needsAttention).length;
         write(this.headline, urgent ? `${count(urgent, 'transaction needs attention', 'transactions need attention')}`
             : all.length ? `${count(all.length, 'transaction')} in progress` : 'Transactions');
-        write(this.subline, !urgent ? '' : all[0].situation.urgency === NEEDS_A_PERSON ? 'A heuristic outcome requires a manual check of the data. Recovery retries the other transactions.'
+        write(this.subline, !urgent ? '' : all.some(transaction => transaction.situation.urgency === NEEDS_A_PERSON) ? 'A heuristic outcome requires a manual check of the data. Recovery retries the other transactions.'
             : all[0].waitingFor ? all[0].situation.text
             : 'Recovery retries unfinished branches automatically.');
         this.notes.replaceChildren(...notes.map(text => notice(text, 'warning')));
-        showItems(this.list, all.slice(0, this.rows), transaction => transaction.id, transactionItem);
+        const listed = grouped(all, this.expanded);
+        showItems(this.list, listed.slice(0, this.rows), transaction => transaction.id, transactionItem);
         this.rest.replaceChildren(...[
-            all.length ? null : notes.length ? emptyState('The list is incomplete', 'There may be open transactions that are not listed.') : emptyState('No open transactions',
-                'A transaction appears here until all its branches have completed. No history is kept.'),
-            moreButton(Math.min(this.rows, all.length), all.length, () => {
+            all.length ? null : notes.length ? emptyState('The list is incomplete', 'There may be open transactions that are not listed.')
+                : filter ? element('p', {class: 'hint'}, `No open transaction matches \u201c${visible(filter)}\u201d.`)
+                : emptyState('No open transactions', 'A transaction appears here until all its branches have completed.'),
+            moreButton(Math.min(this.rows, listed.length), listed.length, () => {
                 this.rows += ROWS;
                 this.show();
             })
         ].filter(part => part));
+        this.showOutcomes();
+    },
+
+    showOutcomes() {
+        const {recent, filter} = this.data;
+        const shown = [...new Map(recent.slice(0, this.outcomeRows).map(outcome => [JSON.stringify(outcome), outcome]))];
+        showItems(this.outcomes, shown, ([key]) => key, ([, outcome]) => ({element: element('li', {}, outcomeParts(outcome)), update() {}}));
+        this.outcomesRest.replaceChildren(...[
+            moreButton(Math.min(this.outcomeRows, recent.length), recent.length, () => {
+                this.outcomeRows += ROWS;
+                this.showOutcomes();
+            }),
+            element('p', {class: 'hint'}, `${recent.length ? '' : filter ? 'None matches. ' : 'None. '}${OUTCOMES_HINT}`)
+        ].filter(part => part));
+    },
+
+    toggle(cause) {
+        if (!this.expanded.delete(cause)) {
+            this.expanded.add(cause);
+        }
+        this.show();
     },
 
     tick() {}
 };
+
+function errorNotes(errors = {}) {
+    return Object.entries(errors).map(([name, error]) => `${visible(name)} could not be queried: ${visible(error)}`);
+}
 
 function ageOf(transaction) {
     const ages = transaction.branches.map(branch => seconds(branch.preparedFor) ?? 0);
@@ -735,9 +834,19 @@ function transactionItem() {
     const id = element('span', {class: 'id'});
     const text = element('p');
     const age = element('span', {class: 'number'});
+    const locked = element('span', {class: 'tag'}, 'may hold row locks');
+    let group;
+    const others = element('button', {type: 'button', onclick: () => transactions.toggle(group.cause)});
     return {
-        element: element('li', {}, element('div', {class: 'line'}, label, link, id, age), text),
+        element: element('li', {}, element('div', {class: 'line'}, label, link, locked, id, age), text, others),
         update(transaction) {
+            group = transaction.group;
+            others.hidden = !group?.others;
+            if (group?.others) {
+                write(others, `${group.isExpanded ? 'Hide' : 'Show'} ${group.others.toLocaleString('en')} more with this cause`);
+                others.setAttribute('aria-expanded', String(group.isExpanded));
+            }
+            locked.hidden = !needsAttention(transaction) || !holdsLocks(transaction);
             const at = transaction.situation;
             link.setAttribute('href', `#transactions/${transaction.id}`);
             write(link, transactionTitle(transaction));
@@ -750,12 +859,42 @@ function transactionItem() {
     };
 }
 
+const OUTCOMES_HINT = 'This instance keeps its latest rollbacks and doubtful outcomes in memory, and no ordinary commits. '
+    + 'For other instances and earlier outcomes, search the logs.';
+
+const OUTCOME_LABELS = {
+    'rolled-back': ['Rolled back', ''],
+    'not-started': ['Not started', 'warning'],
+    'in-doubt': ['Outcome unknown', 'bad'],
+    mixed: ['Heuristic outcome', 'bad'],
+    committed: ['Committed after doubt', 'good']
+};
+
+function outcomeParts(outcome) {
+    const [label, kind] = OUTCOME_LABELS[outcome.outcome] ?? [outcome.outcome, ''];
+    return [
+        element('div', {class: 'line'},
+            element('span', {class: `pill ${kind}`}, label),
+            element('bdi', {class: 'name'}, withKey(outcome.name, outcome.businessKey)),
+            element('span', {class: 'id'}, outcome.id),
+            element('span', {class: 'number'}, timeOfDay(outcome.at))),
+        element('p', {}, element('strong', {}, `${visible(outcome.service)}, ${visible(outcome.handler)}: `), plain(outcome.cause)),
+        outcome.traceId ? element('p', {class: 'id'}, `Trace ID ${visible(outcome.traceId)}`) : null
+    ];
+}
+
 function urgencyClass(urgency) {
     return urgency > 2 ? 'bad' : urgency === 2 ? 'warning' : '';
 }
 
+/** The initiator's own database, and one branch for each call. */
+function shownBranches(transaction) {
+    return [transaction.localBranch, ...transaction.branches].filter(branch => branch && !branch.placeholder);
+}
+
 /** Both phases of a transaction, a line for each branch, with the decision between them. */
 function phases(transaction) {
+    const branches = shownBranches(transaction);
     const commits = isCommit(transaction);
     const rollsBack = transaction.decision?.outcome === 'abort' || transaction.state === 'rolling-back';
     const decided = commits || rollsBack;
@@ -767,11 +906,12 @@ function phases(transaction) {
         element('thead', {}, element('tr', {},
             ['Branch', '1. Prepare', 'Decision', decided ? `2. ${commits ? 'Commit' : 'Roll back'}` : '2. Commit or roll back']
                 .map(name => element('th', {scope: 'col'}, name)))),
-        element('tbody', {}, transaction.branches.map((branch, index) => element('tr', {},
+        element('tbody', {}, branches.map((branch, index) => element('tr', {},
             element('th', {scope: 'row'}, element('bdi', {}, placeOf(branch)),
-                element('span', {class: 'thread'}, branch.target ? 'another service' : 'this service')),
+                element('span', {class: 'thread'}, branch.target ? visible(branch.handler ?? 'another service')
+                    : branch.database ? 'database of this service' : 'this service')),
             element('td', {'data-label': 'Prepare'}, step(vote(branch))),
-            index === 0 ? element('td', {class: 'decision', rowspan: transaction.branches.length}, decision()) : null,
+            index === 0 ? element('td', {class: 'decision', rowspan: branches.length}, decision()) : null,
             element('td', {'data-label': 'End'}, step(end(transaction, branch, decided, commits)))))));
 }
 
@@ -781,10 +921,18 @@ function step({kind, text, more = []}) {
 
 /** Such a branch had nothing to write: it needs no decision, and is never told one. */
 function hasOnlyRead(branch) {
-    return branch.state === 'ended' && !branch.attempts;
+    return branch.state === 'ended' && !branch.attempts && !storesDecision(branch);
+}
+
+/** The database of the decision log commits together with the decision, and is never prepared. */
+function storesDecision(branch) {
+    return branch.branch === 'local';
 }
 
 function vote(branch) {
+    if (storesDecision(branch)) {
+        return {kind: 'nothing', text: 'not required'};
+    }
     if (hasOnlyRead(branch)) {
         return {kind: 'good', text: 'read-only'};
     }
@@ -1122,14 +1270,17 @@ transactions.detail = async id => {
     try {
         transaction = await ask(`${settings.endpoints.transactions.path}/${encodeURIComponent(id)}`);
     } catch (refusal) {
-        return {title: 'Transaction', parts: [notice(refusal.status === 404 ? 'The transaction has completed or is unknown to this instance.' : refusal.message)]};
+        const outcome = refusal.status === 404 && transactions.data?.recent.find(recent => recent.id === id);
+        return {title: 'Transaction', parts: [outcome ? element('div', {class: 'outcome'}, outcomeParts(outcome))
+            : notice(refusal.status === 404 ? 'The transaction has completed or is unknown to this instance.' : refusal.message)]};
     }
     const at = situation(transaction);
     return {title: transactionTitle(transaction), parts: [
         element('p', {class: 'situation'}, element('span', {class: `pill ${urgencyClass(at.urgency)}`}, at.label), ' ', at.text),
         at.urgency > 1 && at.urgency < NEEDS_A_PERSON && !transaction.waitingFor
             ? element('p', {class: 'situation'}, 'Recovery completes the transaction automatically once the cause is fixed.') : null,
-        transaction.branches.length ? phases(transaction) : notice('The transaction has no branches yet.'),
+        element('div', {}, errorNotes(transaction.errors).map(text => notice(text, 'warning'))),
+        shownBranches(transaction).length ? phases(transaction) : notice('The transaction has no branches yet.'),
         element('div', {}, transaction.branches.map((branch, index) => branchPart(transaction, branch, index))),
         facts([
             ['Started', transaction.since ? `${timeOfDay(transaction.since)}, ${spoken(seconds(transaction.age))} ago` : null],
@@ -1146,7 +1297,7 @@ transactions.detail = async id => {
 
 /** What an operator needs to identify an unfinished branch and to complete it manually. */
 function branchPart(transaction, branch, index) {
-    if (branch.state === 'ended' || !(branch.lastError || branch.settleable || branch.arguments || branch.argumentsNote)) {
+    if (branch.state === 'ended' || branch.placeholder || !(branch.lastError || branch.settleable || branch.arguments || branch.argumentsNote)) {
         return null;
     }
     const values = Object.entries(branch.arguments ?? {}).map(([name, value]) => element('li', {}, `${visible(name)} = ${visible(value)}`));
@@ -1205,7 +1356,7 @@ function releaseByForce(lock) {
 
 function resolve(transaction) {
     const commits = transaction.decision?.outcome === 'commit';
-    const open = transaction.branches.filter(branch => branch.state !== 'ended').map(placeOf).join(', ') || 'its branches';
+    const open = placesOf(openBranches(transaction)) || 'its branches';
     askForReason({
         title: `${commits ? 'Commit' : 'Abort'} ${visible(transaction.name ?? transaction.id)}`,
         consequences: commits ? [
@@ -1312,6 +1463,21 @@ function available() {
 function route() {
     const [id, ...rest] = location.hash.slice(1).split('/');
     return {view: available().find(view => view.id === id) ?? available()[0], rest: rest.join('/')};
+}
+
+/** Without a view in the address, switches to the first one that needs attention. The default view is shown in the meantime. */
+async function openUrgentView() {
+    for (const view of available().slice(1).filter(view => view.isWatched)) {
+        if (location.hash || available()[0].data && available()[0].badge().isUrgent) {
+            return;
+        }
+        view.loaded = performance.now();
+        const isUrgent = await view.load().then(() => view.badge().isUrgent, () => false);
+        showTabs();
+        if (isUrgent && !location.hash) {
+            location.replace(`#${view.id}`);
+        }
+    }
 }
 
 /** Asks again and again, as long as somebody looks. */
@@ -1468,6 +1634,7 @@ async function start() {
     document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(poll.timer) : poll.now());
     setInterval(() => document.hidden || poll.isPaused || !poll.isShown || current.tick(), 1000);
     poll.now();
+    await openUrgentView();
 }
 
 start();

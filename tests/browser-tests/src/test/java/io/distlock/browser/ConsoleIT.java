@@ -11,21 +11,30 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Page.GetByRoleOptions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.RequestOptions;
+import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.FreePorts;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.samples.microservices.account.AccountApplication;
+import io.distlock.samples.microservices.order.OrderApplication;
+import io.distlock.samples.microservices.stock.StockApplication;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Opens the pages of running samples, and does there what an operator does. With {@code -Ddocumentation.write=true} it takes the pictures of the README. */
 class ConsoleIT {
@@ -163,12 +172,84 @@ class ConsoleIT {
                         .filter(new Locator.FilterOptions().setHasText("payment has not confirmed the commit"));
                 hanging.getByRole(AriaRole.LINK).click();
                 assertThat(dialog.getByRole(AriaRole.TABLE)).containsText("COMMIT");
+                assertThat(dialog.getByRole(AriaRole.ROWHEADER)).hasText(new Pattern[] {
+                    Pattern.compile("order:dataSource"), Pattern.compile("payment.*POST /payments")
+                });
                 page.setViewportSize(1180, 1400);
                 dialog.screenshot(new Locator.ScreenshotOptions().setPath(IMAGES.resolve("console-transaction.png")));
             } finally {
                 signal("CONT", payments);
             }
         }
+    }
+
+    @Test
+    void declinedOrderIsExplainedByItsId() throws Exception {
+        int port = FreePorts.nextRow(3);
+        try (PostgresServer database = PostgresServer.start();
+                SampleProcess orders = startSample(OrderApplication.class, 0, port, database);
+                SampleProcess stock = startSample(StockApplication.class, 1, port, database);
+                SampleProcess account = startSample(AccountApplication.class, 2, port, database)) {
+            List.of(orders, stock, account).forEach(service -> service.awaitOutput("Started \\w+Application"));
+            JdbcClient.create(DatabaseUrl.dataSource(database.jdbcUrl("stock_db")))
+                    .sql("INSERT INTO stock VALUES ('book', 10)")
+                    .update();
+            for (int id : List.of(4711, 4712)) {
+                Map<String, Object> order = Map.of(
+                        "id",
+                        id,
+                        "customer",
+                        "alice",
+                        "item",
+                        id == 4711 ? "book" : "lamp",
+                        "quantity",
+                        1,
+                        "amount",
+                        15);
+                assertThat(page.request()
+                                .post(
+                                        "http://localhost:%d/orders".formatted(port),
+                                        RequestOptions.create().setData(order).setTimeout(0))
+                                .status())
+                        .isEqualTo(409);
+            }
+
+            page.navigate("http://localhost:%d/actuator/distlock#transactions".formatted(port));
+            Locator outcomes = page.locator(".outcomes li");
+            assertThat(outcomes).hasCount(2);
+            page.getByRole(AriaRole.SEARCHBOX).fill("4711");
+
+            assertThat(outcomes.filter(new Locator.FilterOptions().setHasText("stock, POST /deduct")))
+                    .hasCount(0);
+            assertThat(outcomes).containsText(Pattern.compile("Rolled back.*4711.*account, POST /debit.*409"));
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(IMAGES.resolve("console-outcomes.png"))
+                    .setFullPage(true));
+        }
+    }
+
+    /** Starts a service of the microservices sample, with the endpoints exposed. */
+    private static SampleProcess startSample(Class<?> application, int index, int firstPort, PostgresServer database)
+            throws IOException {
+        List<String> names = List.of("order", "stock", "account");
+        String name = names.get(index);
+        database.createDatabase(name + "_db");
+        List<String> arguments = new ArrayList<>(List.of(
+                "--server.address=localhost",
+                "--server.port=" + (firstPort + index),
+                "--spring.application.name=" + name,
+                "--spring.datasource.url=" + database.jdbcUrl(name + "_db"),
+                "--spring.datasource.username=" + database.username(),
+                "--spring.sql.init.mode=always",
+                "--spring.sql.init.schema-locations=classpath:%s-schema.sql".formatted(name),
+                "--distlock.enabled=false",
+                "--DISTLOCK_SECRET=" + "0123456789abcdef".repeat(4),
+                "--management.endpoints.web.exposure.include=transactions,distlock"));
+        for (String other : names) {
+            arguments.add("--spring.cloud.discovery.client.simple.instances.%s[0].uri=http://localhost:%d"
+                    .formatted(other, firstPort + names.indexOf(other)));
+        }
+        return SampleProcess.start("microservices", application.getName(), arguments.toArray(String[]::new));
     }
 
     private static SampleProcess startService(String name, int port, PostgresServer database, int orderPort)

@@ -46,6 +46,40 @@ class WaitingBranchIT {
         }
     }
 
+    @Test
+    void opensOnTransactionsThatHoldLocksAndGroupsFailedCalls() {
+        String call =
+                """
+                {"id": "a1-b2-%d", "log": "default", "name": "place", "businessKey": "<b>%1$d</b>", "state": "%s", "age": "PT%1$dS",
+                 "branches": [{"branch": "1", "participant": "http:account", "target": "account", "attempts": %1$d,
+                               "lastError": "Connection refused in attempt %1$d", "holdsLocks": %s}]}""";
+        String body = "{\"transactions\": [%s, %s, %s]}"
+                .formatted(
+                        call.formatted(9, "rolling-back", null),
+                        call.formatted(8, "rolling-back", null),
+                        call.formatted(2, "committing", true));
+        PlaywrightAssertions.setDefaultAssertionTimeout((double) TestTimeout.LIMIT.toMillis());
+        try (Chromium chromium = new Chromium();
+                ConfigurableApplicationContext application = start()) {
+            Page page = chromium.browser().newPage();
+            page.setDefaultTimeout((double) TestTimeout.LIMIT.toMillis());
+            page.route(
+                    Pattern.compile("/actuator/transactions"),
+                    route -> route.fulfill(new Route.FulfillOptions()
+                            .setContentType("application/json")
+                            .setBody(body)));
+            FormLogin.logIn(page, application);
+
+            page.navigate(FormLogin.addressOf(application) + "/actuator/distlock");
+
+            assertThat(page.locator("h1")).hasText("1 transaction needs attention");
+            Locator names = page.locator(".transactions a");
+            assertThat(names).hasText(new String[] {"place · <b>2</b>", "place · <b>9</b>"});
+            page.getByText("Show 1 more with this cause").click();
+            assertThat(names).hasCount(3);
+        }
+    }
+
     private static void respond(Route route) {
         String body = route.request().url().contains(ID) ? TRANSACTION : "{\"transactions\": [" + TRANSACTION + "]}";
         route.fulfill(
@@ -63,7 +97,7 @@ class WaitingBranchIT {
                         "--distlock.store=memory",
                         "--distlock.txn.log.type=memory",
                         "--distlock.txn.log.memory.allowed=true",
-                        "--management.endpoints.web.exposure.include=transactions,distlock");
+                        "--management.endpoints.web.exposure.include=locks,transactions,distlock");
     }
 
     @Configuration(proxyBeanMethods = false)
