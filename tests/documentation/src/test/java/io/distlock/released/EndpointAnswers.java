@@ -1,5 +1,6 @@
 package io.distlock.released;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
@@ -99,6 +100,9 @@ final class EndpointAnswers {
     }
 
     private static Stream<String> fields(RecordComponent component, String path) {
+        if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
+            return fields(component.getGenericType(), path);
+        }
         return fields(
                 component.getGenericType(), path.isEmpty() ? component.getName() : path + "." + component.getName());
     }
