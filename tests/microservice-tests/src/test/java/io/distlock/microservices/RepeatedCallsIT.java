@@ -10,7 +10,9 @@ import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
 import io.distlock.txn.engine.Failure;
 import io.distlock.txn.history.RecentOutcome;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +38,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -310,6 +314,69 @@ class RepeatedCallsIT {
         assertThat(valueOf("item")).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void commitWithoutTheWorkOfAnIndependentTransactionWarns(String service, CapturedOutput output) throws Exception {
+        TransactionTemplate independent =
+                new TransactionTemplate(SERVICES.get(service).getBean(PlatformTransactionManager.class));
+        independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+        inTransaction(() -> call(
+                "order",
+                service,
+                "independent",
+                () -> independent.executeWithoutResult(status -> {
+                    jdbc(service).execute(TAKE);
+                    status.setRollbackOnly();
+                })));
+
+        assertThat(output).contains(UNDONE + " POST /independent in service '" + service + "'");
+    }
+
+    @Test
+    void commitWithoutTheWorkOfACallWarnsUnderJta(CapturedOutput output) throws Exception {
+        inTransaction(() ->
+                call("order", "account", "savepoint", () -> jdbc("account").execute((Connection connection) -> {
+                    Savepoint before = connection.setSavepoint();
+                    jdbc("account").execute(TAKE);
+                    connection.rollback(before);
+                    return before;
+                })));
+
+        assertThat(valueOf("item")).isZero();
+        assertThat(output).contains(UNDONE + " POST /savepoint in service 'account'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void independentTransactionThatCommitsAtItsSecondAttemptDoesNotWarn(String service, CapturedOutput output)
+            throws Exception {
+        TransactionTemplate independent =
+                new TransactionTemplate(SERVICES.get(service).getBean(PlatformTransactionManager.class));
+        independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+        inTransaction(() -> call("order", service, "b", () -> {
+            independent.executeWithoutResult(TransactionStatus::setRollbackOnly);
+            independent.executeWithoutResult(status -> jdbc(service).execute(TAKE));
+        }));
+
+        assertThat(valueOf("item")).isOne();
+        assertThat(output).doesNotContain(UNDONE);
+    }
+
+    @Test
+    void writeThatFollowsARollbackToASavepointDoesNotWarnUnderJta(CapturedOutput output) throws Exception {
+        inTransaction(() -> call("order", "account", "b", () -> jdbc("account").execute((Connection connection) -> {
+            Savepoint before = connection.setSavepoint();
+            jdbc("account").execute(FILL);
+            connection.rollback(before);
+            return jdbc("account").update(TAKE);
+        })));
+
+        assertThat(valueOf("item")).isOne();
+        assertThat(output).doesNotContain(UNDONE);
+    }
+
     @Test
     void lookupAndSuccessfulRetryDoNotWarn(CapturedOutput output) throws Exception {
         inTransaction(() -> {
@@ -396,6 +463,25 @@ class RepeatedCallsIT {
                             return first.executeUpdate() + second.executeUpdate();
                         }
                     }));
+                    run(service, "b", "SELECT n FROM item");
+                }))
+                .isInstanceOf(HttpServerErrorException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void writeThroughTheConnectionOfAResultSetIsNoticed(String service) {
+        RowCallbackHandler taking = row -> {
+            try (PreparedStatement take = row.getStatement().getConnection().prepareStatement(TAKE)) {
+                take.executeUpdate();
+            }
+        };
+
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    call("order", service, "a", () -> {
+                        jdbc(service).execute(FILL);
+                        jdbc(service).query("SELECT n FROM audited", taking);
+                    });
                     run(service, "b", "SELECT n FROM item");
                 }))
                 .isInstanceOf(HttpServerErrorException.class);
@@ -616,7 +702,7 @@ class RepeatedCallsIT {
     @RestController
     static class Service {
 
-        @PostMapping({"/a", "/b", "/exception", "/marked", "/unflushed", "/savepoint", "/statement"})
+        @PostMapping({"/a", "/b", "/exception", "/marked", "/unflushed", "/savepoint", "/statement", "/independent"})
         void work() {
             NEXT.get().run();
         }

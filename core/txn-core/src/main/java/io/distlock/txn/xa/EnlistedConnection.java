@@ -3,6 +3,7 @@ package io.distlock.txn.xa;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +29,10 @@ final class EnlistedConnection {
 
     Connection connection() {
         return connection;
+    }
+
+    EnlistedWrites writes() {
+        return writes;
     }
 
     /** For the application. */
@@ -84,14 +89,19 @@ final class EnlistedConnection {
             default -> {}
         }
         Object result = writes.call(method, arguments, () -> Invocations.forward(connection, method, arguments));
-        return result instanceof Statement statement && owner.lockWaits().mayApply()
-                ? LockWaitStatement.wrap(
-                        method.getReturnType(),
-                        statement,
-                        new LockWaitStatement.Owner(handle, () -> writes.beforeExecution(arguments)),
-                        owner.lockWaits(),
-                        branch.lockWait())
-                : result;
+        if (!owner.lockWaits().mayApply()) {
+            return result; // applications without services keep the statements of their driver
+        }
+        if (result instanceof Statement statement) {
+            String sql = arguments != null && arguments[0] instanceof String prepared ? prepared : null;
+            return EnlistedStatement.wrap(
+                    method.getReturnType(),
+                    statement,
+                    new EnlistedStatement.Owner(handle, writes, sql),
+                    owner.lockWaits(),
+                    branch.lockWait());
+        }
+        return result instanceof DatabaseMetaData ? ChildProxy.wrap(DatabaseMetaData.class, result, handle) : result;
     }
 
     private Object unwrap(Class<?> type) throws SQLException {

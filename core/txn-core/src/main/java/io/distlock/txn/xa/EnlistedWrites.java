@@ -6,6 +6,7 @@ import io.distlock.txn.engine.DatabaseWrites;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +27,7 @@ final class EnlistedWrites {
     private final BranchWrites written = new BranchWrites();
     private final TableConflicts conflicts;
     private volatile boolean hasWritten;
+    private boolean hasExecutedWrite;
 
     EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
         this.writes = transaction instanceof AdoptingTransaction adopting ? adopting.writes() : null;
@@ -41,7 +43,13 @@ final class EnlistedWrites {
     @Nullable
     Object call(Method method, @Nullable Object @Nullable [] arguments, Invocations.Call call) throws Throwable {
         if (writes == null || !CREATORS.contains(method.getName())) {
-            return call.run();
+            Object result = call.run();
+            if (result instanceof Savepoint) {
+                written.savepointSet(result);
+            } else if (method.getName().equals("rollback") && arguments != null) {
+                written.rolledBackTo(Objects.requireNonNull(arguments[0]));
+            }
+            return result;
         }
         if (SqlEffect.isUpdatable(method, arguments)) {
             written.addUndetermined();
@@ -54,9 +62,9 @@ final class EnlistedWrites {
         return watch((Statement) Objects.requireNonNull(call.run()), effect);
     }
 
-    /** A call can have written since the statement was created. The first argument is its SQL, if any. */
-    void beforeExecution(@Nullable Object @Nullable [] creation) {
-        if (writes != null && creation != null && creation[0] instanceof String sql) {
+    /** A call can have written since the statement was created. */
+    void beforeExecution(String sql) {
+        if (writes != null) {
             writes.warnOfUse(
                     database,
                     write -> write.isReadOnly()
@@ -64,6 +72,33 @@ final class EnlistedWrites {
                             : conflicts.find(
                                     connection, sql, write.withoutReads().names()));
         }
+    }
+
+    /** @param sql null for the batch of a plain statement */
+    @Nullable
+    Object execute(@Nullable String sql, Invocations.Call statement) throws Throwable {
+        if (written.remains() || (sql != null && !mayChangeData(sql))) {
+            return statement.run();
+        }
+        hasExecutedWrite = true;
+        Object result = statement.run();
+        written.succeeded();
+        return result;
+    }
+
+    /** Whether a write was executed, even if it failed or was rolled back. */
+    boolean wasAttempted() {
+        return hasExecutedWrite;
+    }
+
+    /** Whether a write has succeeded and was not rolled back. */
+    boolean remains() {
+        return written.remains();
+    }
+
+    private static boolean mayChangeData(String sql) {
+        return SqlEffect.of(sql) != SqlEffect.READ
+                && SqlNames.of(sql).map(names -> !names.targets().isEmpty()).orElse(true);
     }
 
     /** The driver's own API can write to any table. */
@@ -111,7 +146,7 @@ final class EnlistedWrites {
                         if (known.calleeWriteCount() == atCreation) {
                             beforeStatement(sql, effect);
                         } else {
-                            beforeExecution(arguments);
+                            beforeExecution(sql);
                             track(sql, effect);
                         }
                     }

@@ -131,6 +131,16 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return resources.values().stream().anyMatch(EnlistedConnection.class::isInstance);
     }
 
+    /** Whether enlisted connections have executed writes, all of which failed or were rolled back to a savepoint. */
+    public boolean areWritesUndone() {
+        List<EnlistedWrites> writes = resources.values().stream()
+                .filter(EnlistedConnection.class::isInstance)
+                .map(resource -> ((EnlistedConnection) resource).writes())
+                .toList();
+        return writes.stream().anyMatch(EnlistedWrites::wasAttempted)
+                && writes.stream().noneMatch(EnlistedWrites::remains);
+    }
+
     /** Whether all enlisted connections have this isolation level. */
     public boolean isIsolatedAt(int level) throws SQLException {
         for (Object resource : resources.values()) {

@@ -17,6 +17,7 @@ import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.Rejections;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.DatabaseWrites;
@@ -151,6 +152,14 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         return Objects.requireNonNullElseGet(answer, this::finish);
     }
 
+    private boolean isUndone() {
+        return ConnectionWork.current().isUndone()
+                || (methods.isIndependentWorkUndone()
+                        && ThreadTransaction.current()
+                                .filter(ThreadTransaction::mayHaveWritten)
+                                .isEmpty());
+    }
+
     private String finish() {
         return Waits.join(branch.finish());
     }
@@ -189,7 +198,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     public Outcome commit() {
         delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
-            if (responseStatus < REDIRECTION && ConnectionWork.current().isUndone()) {
+            if (responseStatus < REDIRECTION && isUndone()) {
                 delegate.writes().undone();
             }
             if (ConnectionWork.current().runsLocalTransactions()) {

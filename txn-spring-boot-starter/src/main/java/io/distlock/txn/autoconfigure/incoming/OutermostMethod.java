@@ -24,6 +24,8 @@ final class OutermostMethod implements CalledMethods {
     private final CallWarnings warnings;
     private @Nullable Running running;
     private boolean hasWritten;
+    private boolean hasIndependentWork;
+    private boolean hasIndependentCommit;
 
     private record Running(
             TransactionStatus status, boolean readOnly, DataAccessScope scope, Optional<Future<?>> timer) {}
@@ -84,6 +86,21 @@ final class OutermostMethod implements CalledMethods {
     @Override
     public void suspendedBy(String method) {
         warnings.separateTransaction(method);
+    }
+
+    @Override
+    public void independentBegun() {
+        hasIndependentWork = true;
+    }
+
+    @Override
+    public void independentCommitted() {
+        hasIndependentCommit = true;
+    }
+
+    /** Whether the handler has run independent transactions, and all of them rolled back. */
+    boolean isIndependentWorkUndone() {
+        return hasIndependentWork && !hasIndependentCommit;
     }
 
     /** The handler has returned. */

@@ -254,6 +254,9 @@ final class LocalTransactionStack {
                 callbacks.suspend();
             }
             levels().push(new Level(kind, status, null));
+            if (status.isNewTransaction() && !status.isReadOnly() && transaction instanceof IncomingCall call) {
+                call.methods().independentBegun();
+            }
         } else if (status.isNewTransaction()) {
             levels().push(new Level(
                     Kind.JOINED, status, JoinedScope.of(transaction, work, callbacks, definition, status)));
@@ -280,6 +283,9 @@ final class LocalTransactionStack {
     void committed(DefaultTransactionStatus status, Collection<TransactionExecutionListener> listeners) {
         if (!status.isReadOnly()) {
             contexts.ifPresent(MethodContexts::localCommitted);
+            if (!isJoined(status) && transaction instanceof IncomingCall call) {
+                call.methods().independentCommitted();
+            }
         }
         scopeOf(status).ifPresent(scope -> {
             if (!(transaction instanceof IncomingCall) && hasApplicationCallbacks()) { // a call warns of any route

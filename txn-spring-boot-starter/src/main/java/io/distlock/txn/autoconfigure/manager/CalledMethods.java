@@ -35,4 +35,10 @@ public interface CalledMethods {
 
     /** Reports a method that suspends the call {@linkplain #isAfterWrite after a write}. */
     void suspendedBy(String method);
+
+    /** Reports a transaction that is independent of the call, and not read-only. */
+    void independentBegun();
+
+    /** Reports that such a transaction has committed. */
+    void independentCommitted();
 }

@@ -92,6 +92,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         }
         transactions.begin(TransactionOptions.of(name(definition))
                 .withTimeout(timeoutOf(definition).orElse(timeout)));
+        ((TransactionObject) object).mayWrite = !definition.isReadOnly();
         if (definition.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT) {
             // Spring's levels are those of JDBC
             transactions.current().ifPresent(begun -> begun.setIsolation(definition.getIsolationLevel()));
@@ -144,6 +145,14 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         } else {
             super.doResume(transaction, suspended);
         }
+        if (transaction instanceof TransactionObject ended && ended.mayWrite) {
+            CalledMethods.current().ifPresent(methods -> {
+                methods.independentBegun();
+                if (ended.isCommitted) {
+                    methods.independentCommitted();
+                }
+            });
+        }
     }
 
     @Override
@@ -168,6 +177,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
         ThreadTransaction current = current();
         try {
             current.commit();
+            ((TransactionObject) status.getTransaction()).isCommitted = true;
         } finally {
             if (ThreadTransaction.isEnding(current.transaction())) {
                 current.leave();
@@ -209,6 +219,11 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
 
         /** The status of a {@code @DistributedTransaction} on the same method, which shares its manual rollback. */
         private @Nullable TransactionStatus sameMethod;
+
+        /** Whether the method has begun a transaction that is not read-only. */
+        private boolean mayWrite;
+
+        private boolean isCommitted;
 
         TransactionObject(UserTransaction transaction) {
             super(transaction);

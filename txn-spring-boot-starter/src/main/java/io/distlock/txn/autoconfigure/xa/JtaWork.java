@@ -69,8 +69,12 @@ final class JtaWork implements ConnectionWork {
     }
 
     @Override
-    public void beforeCalledMethod(boolean readOnly) {
+    public boolean isUndone() {
+        return transaction.areWritesUndone();
+    }
 
+    @Override
+    public void beforeCalledMethod(boolean readOnly) {
         contexts.ifPresent(jpa -> jpa.beforeMethod(readOnly));
     }
 

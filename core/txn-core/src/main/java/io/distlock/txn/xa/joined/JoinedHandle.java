@@ -1,6 +1,7 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.xa.ChildProxy;
 import io.distlock.txn.xa.ConnectionLockWait;
 import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.JoinedPool;
@@ -135,7 +136,7 @@ final class JoinedHandle implements InvocationHandler {
                 return createStatement(proxy, method, arguments);
             }
             case "getMetaData" -> {
-                return JoinedChild.wrap(DatabaseMetaData.class, forward(method, arguments), proxy);
+                return ChildProxy.wrap(DatabaseMetaData.class, forward(method, arguments), proxy);
             }
             case "setSavepoint", "releaseSavepoint" -> {
                 return savepoint(method, arguments);

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.xa.ChildProxy;
 import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.SqlEffect;
 import java.io.InputStream;
@@ -80,7 +81,7 @@ final class JoinedStatement implements InvocationHandler {
         }
         Call call = new Call(method, arguments);
         Object result = name.startsWith("execute") ? execute(call) : forward(call);
-        return method.getReturnType() == ResultSet.class ? JoinedChild.wrap(ResultSet.class, result, proxy) : result;
+        return method.getReturnType() == ResultSet.class ? ChildProxy.wrap(ResultSet.class, result, proxy) : result;
     }
 
     /** Whether the driver may fetch its rows after the execution has returned. */

@@ -1,31 +1,30 @@
-package io.distlock.txn.xa.joined;
+package io.distlock.txn.xa;
 
-import io.distlock.txn.xa.Invocations;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A result set or database metadata that leads back to its {@link JoinedHandle}. Otherwise, it would expose the pooled connection, and
- * closing that would return it to the pool inside a branch. As thread-safe as its target.
+ * A result set or database metadata that leads back to the application's handle. Otherwise, it would expose the pooled connection, whose
+ * statements are not tracked, and which returns to the pool when it is closed. Internal. As thread-safe as its target.
  */
-final class JoinedChild implements InvocationHandler {
+public final class ChildProxy implements InvocationHandler {
 
     private final Object target;
     private final Object parent;
 
-    private JoinedChild(Object target, Object parent) {
+    private ChildProxy(Object target, Object parent) {
         this.target = target;
         this.parent = parent;
     }
 
     /** @param parent the statement of a result set, or the connection of metadata */
-    static @Nullable Object wrap(Class<?> type, @Nullable Object target, Object parent) {
+    public static @Nullable Object wrap(Class<?> type, @Nullable Object target, Object parent) {
         return target == null
                 ? null
                 : Proxy.newProxyInstance(
-                        JoinedChild.class.getClassLoader(), new Class<?>[] {type}, new JoinedChild(target, parent));
+                        ChildProxy.class.getClassLoader(), new Class<?>[] {type}, new ChildProxy(target, parent));
     }
 
     @Override
