@@ -61,6 +61,9 @@ class RepeatedCallsIT {
     private static final String UNDONE = "committed without the work of";
     private static final Map<String, ConfigurableApplicationContext> SERVICES = new HashMap<>();
 
+    /** An instance of "stock" that only warns of conflicts. */
+    private static final String LENIENT = "lenient";
+
     /** The work of the next call. */
     private static final AtomicReference<Runnable> NEXT = new AtomicReference<>();
 
@@ -101,25 +104,29 @@ class RepeatedCallsIT {
                             : "READS SQL DATA RETURN (SELECT max(n) FROM item)"));
         }
         schema.forEach(sql -> cluster.jdbc("shop").sql(sql).update());
-        for (String name : List.of("stock", "account", "order")) {
-            SERVICES.put(
-                    name,
-                    cluster.start(
-                            name,
-                            Service.class,
-                            ServiceMode.JOINED.configuration(),
-                            "spring.datasource.url=" + cluster.url("shop"),
-                            "distlock.txn.log.scope=shared",
-                            "distlock.txn.lock-wait=10s",
-                            "distlock.fencing.jdbc.enabled=" + !name.equals("account"),
-                            "distlock.txn.xa.enabled=" + name.equals("account")));
+        for (String name : List.of("stock", "account", "order", LENIENT)) {
+            List<String> properties = new ArrayList<>(List.of(
+                    ServiceMode.JOINED.configuration(),
+                    "spring.datasource.url=" + cluster.url("shop"),
+                    "distlock.txn.log.scope=shared",
+                    "distlock.txn.lock-wait=10s",
+                    "distlock.fencing.jdbc.enabled=" + !name.equals("account"),
+                    "distlock.txn.xa.enabled=" + name.equals("account")));
+            if (name.equals(LENIENT)) {
+                properties.add("distlock.strict=false");
+            }
+            SERVICES.put(name, cluster.start(serviceOf(name), Service.class, properties.toArray(String[]::new)));
         }
         // A call by address joins only once the caller has read that address from the registry.
         for (ConfigurableApplicationContext caller : SERVICES.values()) {
             TargetInstances known = caller.getBean(TargetInstances.class);
-            SERVICES.forEach((name, service) ->
-                    Cluster.eventually(() -> assertThat(known.of(name)).contains(Cluster.address(service))));
+            SERVICES.forEach((name, service) -> Cluster.eventually(
+                    () -> assertThat(known.of(serviceOf(name))).contains(Cluster.address(service))));
         }
+    }
+
+    private static String serviceOf(String instance) {
+        return instance.equals(LENIENT) ? "stock" : instance;
     }
 
     @AfterAll
@@ -443,6 +450,18 @@ class RepeatedCallsIT {
         });
 
         assertThat(valueOf("item")).isOne();
+    }
+
+    @Test
+    void unflushedChangeThatALenientServiceHasReadOnlyWarns(CapturedOutput output) throws Exception {
+        inTransaction(() -> {
+            jdbc("order").execute(FILL);
+            run(LENIENT, "a", "SELECT n FROM item");
+            jdbc("order").batchUpdate(TAKE, TAKE);
+        });
+
+        assertThat(valueOf("item")).isEqualTo(2);
+        assertThat(output).containsPattern("WARN.*missed this change");
     }
 
     @Test

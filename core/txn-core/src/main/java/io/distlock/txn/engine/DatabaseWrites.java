@@ -26,6 +26,9 @@ public final class DatabaseWrites {
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if"
                     + " they do not depend on each other.";
 
+    /** Precedes the database of an entry that must not cause a rejection. Earlier releases take it for another database. */
+    private static final String WARN_ONLY = "*";
+
     /** How the initiator wants conflicts to be treated. */
     public enum Mode {
         REJECT,
@@ -206,7 +209,8 @@ public final class DatabaseWrites {
         List<Write> others = Stream.concat(
                         current.received().stream().filter(write -> conflicts(write, service, handler)),
                         ofCallees.stream())
-                .filter(write -> write.database().equals(location))
+                .filter(write ->
+                        write.database().equals(location) || write.database().equals(WARN_ONLY + location))
                 .toList();
         if (!others.isEmpty()) {
             sharesDatabase = true;
@@ -214,7 +218,7 @@ public final class DatabaseWrites {
         others.forEach(write -> conflict.apply(write)
                 .ifPresent(reason -> report(
                         current,
-                        mayReject,
+                        mayReject && write.database().equals(location),
                         "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s"
                                 .formatted(
                                         describe(service, handler),
@@ -320,18 +324,20 @@ public final class DatabaseWrites {
         if (!sharesDatabase) {
             return List.of();
         }
+        String prefix = current.policy().rejects() ? "" : WARN_ONLY;
         return reads.entrySet().stream()
+                .filter(read -> ownWrites(current, false).stream()
+                        .noneMatch(write -> write.database().equals(read.getKey().location())))
+                .filter(read -> current.received().stream()
+                        .filter(Write::byCaller)
+                        .anyMatch(write -> write.database().equals(read.getKey().location())))
                 .map(read -> new Write(
-                        read.getKey().location(),
+                        prefix + read.getKey().location(),
                         current.policy().service(),
                         current.handler().get(),
                         false,
                         Optional.of(read.getValue().get())))
                 .filter(Write::isReadOnly)
-                .filter(read -> ownWrites(current, false).stream()
-                        .noneMatch(write -> write.database().equals(read.database())))
-                .filter(read -> current.received().stream()
-                        .anyMatch(write -> write.byCaller() && write.database().equals(read.database())))
                 .toList();
     }
 
