@@ -42,7 +42,10 @@ import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -464,6 +467,38 @@ class RepeatedCallsIT {
         assertThat(output).containsPattern("WARN.*missed this change");
     }
 
+    @ParameterizedTest
+    @CsvSource({"NOT_SUPPORTED, item", "REQUIRES_NEW, parent"})
+    void independentReadOfAnEarlierWriteWarns(Propagation propagation, String table, CapturedOutput output)
+            throws Exception {
+        inTransaction(() -> {
+            run("stock", "a", "UPDATE %s SET n = n + 1".formatted(table));
+            call("order", "stock", "b", () -> copyIndependently("stock", propagation, table));
+        });
+
+        assertThat(output).containsPattern("WARN.*POST /b.*Both use table '" + table + "'");
+    }
+
+    @Test
+    void readsOfOtherTablesAndAfterTheCommitDoNotWarn(CapturedOutput output) throws Exception {
+        AtomicReference<Integer> seen = new AtomicReference<>();
+        TransactionSynchronization listener = new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                seen.set(jdbc("order").queryForObject("SELECT n FROM item", Integer.class));
+            }
+        };
+
+        inTransaction(() -> {
+            run("stock", "a", TAKE);
+            call("order", "stock", "b", () -> copyIndependently("stock", Propagation.REQUIRES_NEW, "audited"));
+            TransactionSynchronizationManager.registerSynchronization(listener);
+        });
+
+        assertThat(seen).hasValue(1);
+        assertThat(output).doesNotContain("cannot see");
+    }
+
     @Test
     void childOfAnUncommittedParentIsRejectedWithAReason() {
         assertThatThrownBy(() -> inTransaction(() -> {
@@ -674,6 +709,14 @@ class RepeatedCallsIT {
         } else {
             call("order", service, handler, work);
         }
+    }
+
+    private static void copyIndependently(String service, Propagation propagation, String table) {
+        TransactionTemplate lookup =
+                new TransactionTemplate(SERVICES.get(service).getBean(PlatformTransactionManager.class));
+        lookup.setPropagationBehavior(propagation.value());
+        Integer seen = lookup.execute(status -> jdbc(service).queryForObject("SELECT n FROM " + table, Integer.class));
+        jdbc(service).update("UPDATE cart SET n = ?", seen);
     }
 
     private static void callBack(String sql) {

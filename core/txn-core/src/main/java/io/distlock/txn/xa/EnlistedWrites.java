@@ -9,7 +9,6 @@ import java.sql.Connection;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,12 +64,7 @@ final class EnlistedWrites {
     /** A call can have written since the statement was created. */
     void beforeExecution(String sql) {
         if (writes != null) {
-            writes.warnOfUse(
-                    database,
-                    write -> write.isReadOnly()
-                            ? Optional.empty()
-                            : conflicts.find(
-                                    connection, sql, write.withoutReads().names()));
+            conflicts.warn(writes, database, connection, sql);
         }
     }
 

@@ -49,6 +49,15 @@ public final class TableConflicts {
                         .or(() -> findDelayed(connection, sql, write.reads())));
     }
 
+    /** Warns of the conflicts of a statement that released versions did not check. */
+    public void warn(DatabaseWrites writes, DatabaseWrites.Database database, Connection connection, String sql) {
+        writes.warnOfUse(
+                database,
+                write -> write.isReadOnly()
+                        ? Optional.empty()
+                        : find(connection, sql, write.withoutReads().names()));
+    }
+
     /** Adds what this call has only read to the names that it has written. */
     public Set<String> withReads(Set<String> written) {
         Set<String> names = new TreeSet<>(written);

@@ -179,6 +179,8 @@ final class JoinedHandle implements InvocationHandler {
         Invocations.Call execution = () -> {
             if (joins) {
                 work.checkUse(pool, statement.connection(), text.sql());
+            } else if (effect == SqlEffect.READ && role.get() != Role.ISOLATED) {
+                work.checkIndependentRead(pool, statement.connection(), text.sql());
             }
             return unchecked.run();
         };

@@ -95,6 +95,7 @@ public final class JoinedWork {
     private final MissedWrites missedWrites;
     private int withdrawableBranches;
     private boolean isCommitting;
+    private boolean isEnding;
 
     public JoinedWork(Transaction transaction, Context context) {
         this.transaction = transaction;
@@ -204,6 +205,7 @@ public final class JoinedWork {
 
     /** Called last before the transaction ends. Warns of committed work that a rollback cannot undo; a commit fails for such work. */
     public void ending() {
+        isEnding = true;
         missedWrites.clear();
         if (!isCommitting || transaction.rollbackCause().isPresent()) {
             branches.values().forEach(JoinedBranch::warnIfCommittedEarly);
@@ -231,6 +233,13 @@ public final class JoinedWork {
     void checkUse(JoinedPool pool, Connection connection, String sql) {
         if (transaction instanceof AdoptingTransaction adopting) {
             conflictsOf(pool).check(adopting.writes(), pool.database(), connection, sql);
+        }
+    }
+
+    /** Warns of a query in independent work that would miss the writes of another call. */
+    void checkIndependentRead(JoinedPool pool, Connection connection, String sql) {
+        if (!isEnding && transaction instanceof AdoptingTransaction adopting) {
+            conflictsOf(pool).warn(adopting.writes(), pool.database(), connection, sql);
         }
     }
 
