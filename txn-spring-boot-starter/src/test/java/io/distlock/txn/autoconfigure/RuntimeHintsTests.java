@@ -7,6 +7,10 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
+import java.sql.CallableStatement;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -72,6 +76,13 @@ class RuntimeHintsTests {
                         .forInterfaces(AopProxyUtils.completeJdkProxyInterfaces(
                                 ClassUtils.getAllInterfacesForClass(JdbcTransactionManager.class))))
                 .accepts(hints);
+    }
+
+    @Test
+    void statementsAndTheirResultsCanBeWrapped() {
+        Stream.of(PreparedStatement.class, CallableStatement.class, ResultSet.class, DatabaseMetaData.class)
+                .forEach(type -> assertThat(RuntimeHintsPredicates.proxies().forInterfaces(type))
+                        .accepts(hints));
     }
 
     private static RuntimeHints process() {

@@ -1,6 +1,11 @@
 package io.distlock.txn.autoconfigure.advice;
 
 import io.distlock.txn.DistributedTransaction;
+import java.sql.CallableStatement;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -12,7 +17,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Keeps the attributes of the annotation, which are read by name, the forms of decisions, the scripts of tables, and the proxies of the
- * usual local transaction managers.
+ * usual local transaction managers and of JDBC objects.
  */
 final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
 
@@ -31,6 +36,10 @@ final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
     private static final List<String> ROUTERS = List.of(
             "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
             "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource");
+
+    /** Under JTA, the type of these proxies is chosen at run time. */
+    private static final List<Class<?>> JDBC_OBJECTS = List.of(
+            Statement.class, PreparedStatement.class, CallableStatement.class, ResultSet.class, DatabaseMetaData.class);
 
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
@@ -55,6 +64,7 @@ final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
                         "org.springframework.transaction.support.ResourceHolderSynchronization",
                         MemberCategory.ACCESS_DECLARED_FIELDS,
                         MemberCategory.INVOKE_DECLARED_METHODS);
+        JDBC_OBJECTS.forEach(hints.proxies()::registerJdkProxy);
         for (String name : LOCAL_MANAGERS) {
             if (ClassUtils.isPresent(name, classLoader)) {
                 Class<?> manager = ClassUtils.resolveClassName(name, classLoader);
