@@ -480,6 +480,26 @@ class RepeatedCallsIT {
     }
 
     @Test
+    void readAfterACallThatOnlyUsedTheDriversApiWarnsUnderJta(CapturedOutput output) throws Exception {
+        Class<?> driverType = Class.forName(
+                DatabaseServer.isPostgres()
+                        ? "org.postgresql.PGConnection"
+                        : cluster.url("shop").contains("mariadb:")
+                                ? "org.mariadb.jdbc.Connection"
+                                : "com.mysql.cj.jdbc.JdbcConnection");
+
+        inTransaction(() -> {
+            call("order", "account", "a", () -> jdbc("account")
+                    .execute((Connection connection) -> ((Connection) connection.unwrap(driverType))
+                            .createStatement()
+                            .execute(TAKE)));
+            run("account", "b", "SELECT n FROM item");
+        });
+
+        assertThat(output).containsPattern("WARN.*POST /b.*used the driver's API");
+    }
+
+    @Test
     void readsOfOtherTablesAndAfterTheCommitDoNotWarn(CapturedOutput output) throws Exception {
         AtomicReference<Integer> seen = new AtomicReference<>();
         TransactionSynchronization listener = new TransactionSynchronization() {

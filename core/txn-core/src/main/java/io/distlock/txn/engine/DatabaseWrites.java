@@ -114,6 +114,7 @@ public final class DatabaseWrites {
     private final Transaction transaction;
     private final Map<Database, OwnBranch> own = new ConcurrentHashMap<>();
     private final Map<Database, Supplier<Set<String>>> reads = new ConcurrentHashMap<>();
+    private final Set<Database> unobserved = ConcurrentHashMap.newKeySet();
     private final Set<Write> ofCallees = new CopyOnWriteArraySet<>();
     private final Set<String> undone = new CopyOnWriteArraySet<>();
     private volatile @Nullable Role role;
@@ -163,6 +164,11 @@ public final class DatabaseWrites {
     /** Registers a branch of this process. Any thread may ask whether and what it has written. */
     public void track(Database database, BooleanSupplier hasWritten, Supplier<Optional<Set<String>>> names) {
         own.put(database, new OwnBranch(hasWritten, names));
+    }
+
+    /** Records that a branch may have written without SQL. Unless it also writes with SQL, a later use of the database only warns. */
+    public void mayHaveWritten(Database database) {
+        unobserved.add(database);
     }
 
     /** Registers the names that this call has read, each after {@link Write#READ}. */
@@ -309,9 +315,10 @@ public final class DatabaseWrites {
             return List.of();
         }
         return own.entrySet().stream()
-                .filter(branch -> branch.getValue().hasWritten().getAsBoolean())
+                .filter(branch -> branch.getValue().hasWritten().getAsBoolean() || unobserved.contains(branch.getKey()))
                 .map(branch -> new Write(
-                        branch.getKey().location(),
+                        (branch.getValue().hasWritten().getAsBoolean() ? "" : WARN_ONLY)
+                                + branch.getKey().location(),
                         current.policy().service(),
                         current.handler().get(),
                         byCaller,
@@ -326,8 +333,8 @@ public final class DatabaseWrites {
         }
         String prefix = current.policy().rejects() ? "" : WARN_ONLY;
         return reads.entrySet().stream()
-                .filter(read -> ownWrites(current, false).stream()
-                        .noneMatch(write -> write.database().equals(read.getKey().location())))
+                .filter(read -> ownWrites(current, false).stream().noneMatch(write -> write.database()
+                        .equals(read.getKey().location())))
                 .filter(read -> current.received().stream()
                         .filter(Write::byCaller)
                         .anyMatch(write -> write.database().equals(read.getKey().location())))

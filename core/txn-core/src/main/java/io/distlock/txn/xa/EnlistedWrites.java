@@ -98,6 +98,9 @@ final class EnlistedWrites {
     /** The driver's own API can write to any table. */
     void unwrapped() {
         written.addUndetermined();
+        if (writes != null) {
+            writes.mayHaveWritten(database);
+        }
     }
 
     private void beforeStatement(String sql, SqlEffect effect) {
