@@ -68,6 +68,7 @@ class ArchitectureTests {
                     "..local..",
                     "..joined..",
                     "..database..",
+                    "..idempotency..",
                     "..messaging..")
             .should()
             .dependOnClassesThat()

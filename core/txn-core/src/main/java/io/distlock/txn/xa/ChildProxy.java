@@ -19,7 +19,7 @@ public final class ChildProxy implements InvocationHandler {
         this.parent = parent;
     }
 
-    /** @param parent the statement of a result set, or the connection of metadata */
+    /** Wraps a result set with its statement as the parent, or metadata with its connection. */
     public static @Nullable Object wrap(Class<?> type, @Nullable Object target, Object parent) {
         return target == null
                 ? null

@@ -20,8 +20,9 @@ public final class TableConflicts {
     private static final int READS_MAX = 30;
     private static final String ANY_TABLE = "*";
 
-    /** Each row belongs to one lock, so work under different locks is independent. */
-    private static final Set<String> FENCES = Set.of("distlock_fence");
+    /** Each row belongs to one lock or request, so work under different ones is independent. */
+    private static final List<Set<String>> OWN_TABLES =
+            List.of(Set.of("distlock_fence"), Set.of("distlock_txn_request"));
 
     /** A query of the catalog would change their results. */
     private static final Pattern USES_PREVIOUS_STATEMENT =
@@ -79,7 +80,7 @@ public final class TableConflicts {
             return undetermined("this statement is a procedure call, DDL or other SQL that is not analyzed");
         }
         Set<String> used = union(statement.tables(), statement.routines());
-        if (used.isEmpty() || statement.tables().equals(FENCES)) {
+        if (used.isEmpty() || OWN_TABLES.contains(statement.tables())) {
             return Optional.empty();
         }
         if (written.isEmpty()) {

@@ -3,31 +3,15 @@ package io.distlock.txn.autoconfigure.interceptor;
 import io.distlock.spring.KotlinResults;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.stream.BaseStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
 /** Checks that a method can be intercepted and has finished its work when it returns. */
 final class MethodRules {
-
-    private static final List<Class<?>> LATER =
-            List.of(CompletionStage.class, Future.class, Callable.class, BaseStream.class);
-    private static final List<String> LATER_NAMES = List.of(
-            "org.reactivestreams.Publisher",
-            "java.util.concurrent.Flow$Publisher",
-            "org.springframework.web.context.request.async.DeferredResult",
-            "org.springframework.web.context.request.async.WebAsyncTask",
-            "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
-            "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
     private MethodRules() {}
 
@@ -49,13 +33,14 @@ final class MethodRules {
         if (KotlinResults.isSuspending(method)) {
             throw boundToThread(method, "it is a suspend function");
         }
-        if (isLater(method.getReturnType()) && method.getReturnType().getName().equals(KotlinResults.FLOW)) {
+        if (AsyncResults.includes(method.getReturnType())
+                && method.getReturnType().getName().equals(KotlinResults.FLOW)) {
             throw boundToThread(method, "it returns a Flow");
         }
         if (returnsFuture(method) && isAsync(method, targetClass)) {
             return; // the interceptor checks that the future is complete
         }
-        if (isLater(method.getReturnType())) {
+        if (AsyncResults.includes(method.getReturnType())) {
             throw goesOnAfterReturn(
                     method, "it returns " + method.getReturnType().getName());
         }
@@ -91,21 +76,6 @@ final class MethodRules {
                 what
                         + ", but a transaction is bound to its thread, so its work would continue after the transaction has ended",
                 "Annotate a blocking function that returns the result, and call it in withContext(Dispatchers.IO).");
-    }
-
-    private static boolean isLater(Class<?> type) {
-        return LATER.stream().anyMatch(later -> later.isAssignableFrom(type))
-                || hasSupertypeIn(type, LATER_NAMES)
-                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
-    }
-
-    private static boolean hasSupertypeIn(Class<?> type, List<String> names) {
-        for (@Nullable Class<?> current = type; current != null; current = current.getSuperclass()) {
-            if (names.contains(current.getName())) {
-                return true;
-            }
-        }
-        return ClassUtils.getAllInterfacesForClassAsSet(type).stream().anyMatch(i -> names.contains(i.getName()));
     }
 
     private static boolean isOfInterface(Method method, Class<?> targetClass) {

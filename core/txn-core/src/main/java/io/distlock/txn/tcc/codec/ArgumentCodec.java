@@ -54,6 +54,19 @@ public final class ArgumentCodec {
     private static final JsonMapper HINTED =
             JSON.rebuild().addModule(TypeHints.module()).build();
 
+    /** The record, and the paths of the values that it does not restore. */
+    record Encoded(String text, List<String> changes) {}
+
+    /** The record exceeds the limit. */
+    static final class TooLongException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1L;
+
+        TooLongException(String message) {
+            super(message);
+        }
+    }
+
     private final String participant;
     private final List<JavaType> types;
     private final int lengthMax;
@@ -73,7 +86,7 @@ public final class ArgumentCodec {
     /** Why values of the type cannot be made from JSON; null if nothing speaks against it, which is no promise. */
     public static @Nullable String objectionTo(JavaType type) {
         if (type.getRawClass() == Object.class) {
-            return "Object does not identify the class that confirm and cancel will need";
+            return "Object does not identify the class to restore";
         }
         List<JavaType> parts = new ArrayList<>(type.getBindings().getTypeParameters());
         if (type.isArrayType()) {
@@ -103,6 +116,12 @@ public final class ArgumentCodec {
      * @throws IllegalArgumentException if it cannot be made or read, is too long, or differs in strict mode
      */
     public String encode(List<? extends @Nullable Object> arguments) {
+        Encoded encoded = encodeAndCompare(arguments);
+        encoded.changes().forEach(warnings::changed);
+        return encoded.text();
+    }
+
+    Encoded encodeAndCompare(List<? extends @Nullable Object> arguments) {
         String text = writeWithinLimit(arguments);
         List<@Nullable Object> read;
         try {
@@ -128,21 +147,16 @@ public final class ArgumentCodec {
         } catch (RuntimeException e) {
             log.debug("Arguments of '{}' are recorded without type hints; changed values are reported", participant, e);
         }
-        changes(text, read, arguments).forEach(warnings::changed);
-        return stored;
+        return new Encoded(stored, changes(text, read, arguments));
     }
 
     /** As {@link #decode(String)}, and warns of recorded fields that the classes no longer have. */
     public List<@Nullable Object> decodeFor(BranchId branch, String text) {
         List<@Nullable Object> arguments = decode(text);
         try {
-            String rewritten = write(arguments);
-            if (!text.regionMatches(0, rewritten, 0, rewritten.length() - 1)) {
-                List<String> removed = RemovedFields.find(
-                        JSON.readTree(text), record -> JSON.readTree(write(decode(record.toString()))));
-                if (!removed.isEmpty()) {
-                    warnings.removed(branch, removed);
-                }
+            List<String> removed = removedFields(text, arguments);
+            if (!removed.isEmpty()) {
+                warnings.removed(branch, removed);
             }
         } catch (RuntimeException e) {
             log.warn(
@@ -151,6 +165,14 @@ public final class ArgumentCodec {
                     reason(e));
         }
         return arguments;
+    }
+
+    /** Returns the paths of recorded fields that the decoded arguments do not have. */
+    List<String> removedFields(String text, List<@Nullable Object> arguments) {
+        String rewritten = write(arguments);
+        return text.regionMatches(0, rewritten, 0, rewritten.length() - 1)
+                ? List.of()
+                : RemovedFields.find(JSON.readTree(text), record -> JSON.readTree(write(decode(record.toString()))));
     }
 
     private List<String> changes(String text, List<@Nullable Object> read, List<? extends @Nullable Object> arguments) {
@@ -225,7 +247,7 @@ public final class ArgumentCodec {
     }
 
     private IllegalArgumentException tooLong() {
-        return new IllegalArgumentException(
+        return new TooLongException(
                 "Arguments of '%s' have more than %d characters of JSON, which is the limit: pass a key instead of the data"
                         .formatted(participant, lengthMax));
     }

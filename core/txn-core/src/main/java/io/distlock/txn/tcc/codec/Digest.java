@@ -1,0 +1,80 @@
+package io.distlock.txn.tcc.codec;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+
+/**
+ * Hashes the data of a value, with the same result in every process. The order of fields, maps and sets does not count, nor do fields that
+ * are null. Getters are ignored, because they can compute another value each time. The digests are stored. Stateless.
+ */
+public final class Digest {
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY)
+                    .withGetterVisibility(Visibility.NONE)
+                    .withIsGetterVisibility(Visibility.NONE))
+            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+            .addModule(new SimpleModule().addSerializer(Set.class, new SortedElements()))
+            .build();
+
+    private Digest() {}
+
+    /**
+     * Returns the SHA-256 hash in hexadecimal.
+     *
+     * @param subject describes the value in the exception
+     * @throws IllegalArgumentException if the value cannot be written as JSON
+     */
+    public static String of(String subject, Object value) {
+        try {
+            byte[] text = ArgumentCodec.escapeHalves(canonical(JSON.valueToTree(value)))
+                    .getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
+        } catch (JacksonException | StackOverflowError e) {
+            // The cause would quote values.
+            throw new IllegalArgumentException(
+                    "%s cannot be written as JSON (%s). Pass plain data without cycles, or make a field transient"
+                            .formatted(subject, e.getClass().getSimpleName()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String canonical(JsonNode node) {
+        if (node.isObject()) {
+            return node.propertyStream()
+                    .filter(property -> !property.getValue().isNull())
+                    .map(property -> JSON.writeValueAsString(property.getKey()) + ":" + canonical(property.getValue()))
+                    .sorted()
+                    .collect(Collectors.joining(",", "{", "}"));
+        }
+        return node.isArray()
+                ? node.valueStream().map(Digest::canonical).collect(Collectors.joining(",", "[", "]"))
+                : node.toString();
+    }
+
+    private static final class SortedElements extends ValueSerializer<Object> {
+
+        @Override
+        public void serialize(Object set, JsonGenerator json, SerializationContext context) {
+            json.writeString(((Set<?>) set)
+                    .stream()
+                            .map(element -> canonical(JSON.valueToTree(element)))
+                            .sorted()
+                            .collect(Collectors.joining(",")));
+        }
+    }
+}

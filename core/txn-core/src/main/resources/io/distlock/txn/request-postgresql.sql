@@ -1,0 +1,9 @@
+-- The requests of @Idempotent methods, in the database that those methods write to.
+CREATE TABLE IF NOT EXISTS distlock_txn_request (
+  id VARCHAR(64) COLLATE "C" PRIMARY KEY,
+  name VARCHAR(200) NOT NULL,
+  fingerprint VARCHAR(64) NOT NULL,
+  result TEXT,
+  expires_at TIMESTAMP WITH TIME ZONE NOT NULL
+);
+CREATE INDEX IF NOT EXISTS distlock_txn_request_expiry ON distlock_txn_request (expires_at);

@@ -1,0 +1,104 @@
+package io.distlock.txn.tcc.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DigestTests {
+
+    record Line(String item, Set<Integer> options) {}
+
+    record Extended(Set<Integer> options, String item, @Nullable String note) {}
+
+    @SuppressWarnings("UnusedVariable") // read by reflection
+    static final class Command {
+
+        private final int amount;
+        private @Nullable Command parent;
+
+        Command(int amount) {
+            this.amount = amount;
+        }
+
+        public UUID getTraceId() {
+            return UUID.randomUUID();
+        }
+    }
+
+    @Test
+    void orderOfSetsAndMapsDoesNotCount() {
+        List<Integer> numbers = new ArrayList<>(IntStream.range(0, 10).boxed().toList());
+        Random random = new Random(1);
+
+        Stream<String> digests = IntStream.range(0, 50).mapToObj(round -> {
+            Collections.shuffle(numbers, random);
+            Map<Integer, Line> lines = new LinkedHashMap<>();
+            numbers.forEach(number -> lines.put(number, new Line("tea", new LinkedHashSet<>(numbers))));
+            return digest(List.of(lines, new LinkedHashSet<>(lines.values())));
+        });
+
+        assertThat(digests.distinct()).hasSize(1);
+    }
+
+    @Test
+    void differentDataHasDifferentDigests() {
+        Stream<Object> values = Stream.of(
+                List.of(1, 2),
+                List.of(2, 1),
+                List.of("a,b"),
+                List.of("a", "b"),
+                Set.of("a", "c"),
+                Set.of("a\",\"c"),
+                "\uD83C",
+                "?",
+                new byte[] {1},
+                new byte[] {2},
+                new BigDecimal("0.10000000000000000001"),
+                new BigDecimal("0.10000000000000000002"),
+                Instant.ofEpochSecond(0, 1),
+                Instant.ofEpochSecond(0, 2),
+                Optional.of(1),
+                Optional.of(2),
+                new Line("tea", Set.of()),
+                new Line("jam", Set.of()),
+                new Command(1),
+                new Command(2));
+
+        assertThat(values.map(DigestTests::digest)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void gettersAndNewNullFieldsDoNotCount() {
+        assertThat(digest(new Command(1))).isEqualTo(digest(new Command(1)));
+        assertThat(digest(new Line("tea", Set.of(1)))).isEqualTo(digest(new Extended(Set.of(1), "tea", null)));
+    }
+
+    @Test
+    void cycleIsRejected() {
+        Command first = new Command(1);
+        first.parent = new Command(2);
+        first.parent.parent = first;
+
+        assertThatIllegalArgumentException().isThrownBy(() -> digest(first)).withMessageContaining("cycles");
+    }
+
+    private static String digest(Object value) {
+        return Digest.of("The value", value);
+    }
+}

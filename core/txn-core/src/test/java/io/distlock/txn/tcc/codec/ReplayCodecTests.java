@@ -1,0 +1,43 @@
+package io.distlock.txn.tcc.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ReplayCodecTests {
+
+    record Receipt(int number, Map<String, Object> details) {}
+
+    record Detail(int size) {}
+
+    private final ReplayCodec codec = new ReplayCodec("place", Receipt.class, 1000);
+    private final List<String> parts = new ArrayList<>();
+
+    @Test
+    void changedValueIsReportedWithoutTheKeysOfMaps() {
+        var unused = codec.encode(new Receipt(1, Map.of("secret", new Detail(1))), parts::add);
+
+        assertThat(parts).containsExactly("field 'details'");
+    }
+
+    @Test
+    void removedFieldIsReported() {
+        Object result = codec.decode("{\"version\":1,\"arguments\":[{\"number\":1,\"code\":\"x\"}]}", parts::add);
+
+        assertThat(result).isInstanceOf(Receipt.class);
+        assertThat(parts).containsExactly("field 'code'");
+    }
+
+    @Test
+    void unreadableResultIsNotQuoted() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> codec.decode("{\"version\":1,\"arguments\":[{\"number\":\"secret\"}]}", parts::add))
+                .withMessageContaining("has committed")
+                .withMessageNotContaining("secret")
+                .withNoCause();
+    }
+}

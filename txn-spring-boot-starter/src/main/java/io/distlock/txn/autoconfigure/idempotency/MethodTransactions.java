@@ -1,0 +1,58 @@
+package io.distlock.txn.autoconfigure.idempotency;
+
+import io.distlock.txn.autoconfigure.database.ManagerDataSource;
+import java.lang.reflect.Method;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+
+/** Finds the database of a {@code @Transactional} method. It extends Spring's class to select the manager by the same rules. Thread-safe. */
+final class MethodTransactions extends TransactionAspectSupport {
+
+    /** The name that {@code @EnableTransactionManagement} gives it. Applications can have further interceptors. */
+    private static final String INTERCEPTOR = "transactionInterceptor";
+
+    private static final Set<Integer> WITHOUT_TRANSACTION = Set.of(
+            TransactionDefinition.PROPAGATION_SUPPORTS,
+            TransactionDefinition.PROPAGATION_NOT_SUPPORTED,
+            TransactionDefinition.PROPAGATION_NEVER);
+
+    MethodTransactions(BeanFactory beans) {
+        setBeanFactory(beans);
+        if (beans.containsBean(INTERCEPTOR) && beans.getBean(INTERCEPTOR) instanceof TransactionInterceptor spring) {
+            setTransactionManager(spring.getTransactionManager());
+            setTransactionAttributeSource(spring.getTransactionAttributeSource());
+        }
+    }
+
+    DataSource dataSourceOf(Method method, Class<?> type) {
+        TransactionAttributeSource attributes = getTransactionAttributeSource();
+        TransactionAttribute attribute = attributes == null ? null : attributes.getTransactionAttribute(method, type);
+        if (attribute == null
+                || attribute.isReadOnly()
+                || WITHOUT_TRANSACTION.contains(attribute.getPropagationBehavior())) {
+            throw IdempotentAnnotation.invalid(
+                    method,
+                    "the method has no transaction in which its request can be recorded",
+                    "Add @Transactional, also beside @DistributedTransaction. It must not be read-only, and its propagation must"
+                            + " require a transaction.");
+        }
+        DataSource dataSource =
+                determineTransactionManager(attribute, type) instanceof PlatformTransactionManager manager
+                        ? ManagerDataSource.of(manager).orElse(null)
+                        : null;
+        if (dataSource == null) {
+            throw IdempotentAnnotation.invalid(
+                    method,
+                    "its transaction manager has no DataSource",
+                    "Name the manager of a JDBC or JPA database in @Transactional.");
+        }
+        return dataSource;
+    }
+}

@@ -1,0 +1,81 @@
+package io.distlock.txn.autoconfigure.idempotency;
+
+import io.distlock.spring.spel.MethodExpression;
+import io.distlock.txn.idempotency.Request;
+import java.lang.reflect.Method;
+import java.security.Principal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ObjectUtils;
+
+/** Derives the {@link Request} from the arguments of one method. Thread-safe. */
+final class RequestReader {
+
+    private static final String AUTHENTICATION_PRINCIPAL =
+            "org.springframework.security.core.annotation.AuthenticationPrincipal";
+
+    /** Objects of a transport differ between deliveries, and a replay would skip their use, such as an acknowledgment. */
+    private static final List<String> TRANSPORT_PACKAGES = List.of(
+            "java.io.",
+            "jakarta.servlet.",
+            "jakarta.jms.",
+            "org.apache.kafka.",
+            "com.rabbitmq.",
+            "io.grpc.",
+            "org.springframework.");
+
+    private static final List<String> DATA_TYPES = List.of("java.io.Serializable", "org.springframework.data.");
+
+    private final String service;
+    private final String name;
+    private final MethodExpression key;
+    private final List<Integer> compared = new ArrayList<>();
+
+    RequestReader(String service, String name, MethodExpression key, Method method) {
+        this.service = service;
+        this.name = name;
+        this.key = key;
+        for (int i = 0; i < method.getParameterCount(); i++) {
+            Class<?> type = method.getParameterTypes()[i];
+            if (Principal.class.isAssignableFrom(type)
+                    || MergedAnnotations.from(method.getParameters()[i]).isPresent(AUTHENTICATION_PRINCIPAL)) {
+                continue; // only its name counts, because tokens and session data change
+            }
+            if (isOfTransport(type)) {
+                throw IdempotentAnnotation.invalid(
+                        method,
+                        "a parameter of type %s cannot be compared between calls".formatted(type.getName()),
+                        "Annotate a method that takes only the data of the request, and call it from this one.");
+            }
+            compared.add(i);
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    Request read(@Nullable Object[] arguments) {
+        List<@Nullable Object> all = Arrays.asList(arguments);
+        List<@Nullable Object> data = new ArrayList<>();
+        compared.forEach(index -> data.add(all.get(index)));
+        String principal = Stream.of(arguments)
+                .filter(Principal.class::isInstance)
+                .map(argument -> ((Principal) argument).getName())
+                .findFirst()
+                .or(CurrentPrincipal::name)
+                .orElse(null);
+        return Request.of(service, name, ObjectUtils.unwrapOptional(key.evaluate(all)), principal, data);
+    }
+
+    private static boolean isOfTransport(Class<?> type) {
+        return TRANSPORT_PACKAGES.stream().anyMatch(type.getName()::startsWith)
+                && DATA_TYPES.stream().noneMatch(type.getName()::startsWith)
+                && !Map.class.isAssignableFrom(type);
+    }
+}

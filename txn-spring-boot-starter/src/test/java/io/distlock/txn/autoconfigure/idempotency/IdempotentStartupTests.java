@@ -1,0 +1,212 @@
+package io.distlock.txn.autoconfigure.idempotency;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.distlock.txn.Idempotent;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+
+class IdempotentStartupTests {
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    IdempotencyAutoConfiguration.class,
+                    TransactionAutoConfiguration.class,
+                    DataSourceTransactionManagerAutoConfiguration.class))
+            .withBean(
+                    DataSource.class,
+                    () -> new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"))
+            .withPropertyValues("distlock.strict=true", "distlock.txn.idempotency.enabled=true");
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                arguments(NoTransaction.class, "has no transaction"),
+                arguments(ReadOnly.class, "has no transaction"),
+                arguments(Supports.class, "has no transaction"),
+                arguments(UnknownVariable.class, "#requestId"),
+                arguments(OpenResult.class, "cannot be restored"),
+                arguments(Response.class, "cannot be restored"),
+                arguments(Later.class, "not complete when its transaction ends"),
+                arguments(Transport.class, "HttpServletRequest cannot be compared"),
+                arguments(Final.class, "cannot intercept"),
+                arguments(SameName.class, "have the same name 'ship'"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakes")
+    void mistakeFailsStartup(Class<?> bean, String message) {
+        runner.withBean(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void selfInvocationWarns(CapturedOutput output) {
+        runner.withBean(SelfInvocation.class)
+                .run(context -> assertThat(output).containsPattern("WARN.*@Idempotent on .*SelfInvocation"));
+    }
+
+    @Test
+    void mistakeInALazyBeanFailsStartup() {
+        runner.withBean("lazy", NoTransaction.class, NoTransaction::new, bean -> bean.setLazyInit(true))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("has no transaction"));
+    }
+
+    @Test
+    void annotationWithoutThePropertyFailsStartup() {
+        runner.withPropertyValues("distlock.txn.idempotency.enabled=false")
+                .withBean(Valid.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("idempotency is not enabled"));
+    }
+
+    @Test
+    void retentionWithoutAUnitFailsStartup() {
+        runner.withPropertyValues("distlock.txn.idempotency.retention=24")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("retention is 24 ms"));
+    }
+
+    @Test
+    void adviceRunsInsideTheTransactionWhateverTheOrder() {
+        runner.withBean(AdvisorFirst.class).withBean(Valid.class).run(context -> {
+            Valid bean = context.getBean(Valid.class);
+
+            assertThat(((Advised) bean).getAdvisors()).endsWith(context.getBean(IdempotentAdvisor.class));
+            assertThat(bean.next("a")).isEqualTo(bean.next("a"));
+        });
+    }
+
+    static class AdvisorFirst implements BeanPostProcessor, PriorityOrdered {
+
+        @Override
+        public Object postProcessBeforeInitialization(Object bean, String name) {
+            if (bean instanceof IdempotentAdvisor advisor) {
+                advisor.setOrder(0);
+            }
+            return bean;
+        }
+
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+    }
+
+    static class Valid {
+
+        @Idempotent(key = "#id")
+        @Transactional
+        public UUID next(String id) {
+            return UUID.randomUUID();
+        }
+    }
+
+    static class NoTransaction {
+
+        @Idempotent(key = "#id")
+        public void run(String id) {}
+    }
+
+    static class ReadOnly {
+
+        @Idempotent(key = "#id")
+        @Transactional(readOnly = true)
+        public void run(String id) {}
+    }
+
+    static class Supports {
+
+        @Idempotent(key = "#id")
+        @Transactional(propagation = Propagation.SUPPORTS)
+        public void run(String id) {}
+    }
+
+    @Transactional
+    static class UnknownVariable {
+
+        @Idempotent(key = "#requestId")
+        public void run(String id) {}
+    }
+
+    @Transactional
+    static class OpenResult {
+
+        @Idempotent(key = "#id")
+        public Object run(String id) {
+            return id;
+        }
+    }
+
+    @Transactional
+    static class Response {
+
+        @Idempotent(key = "#id")
+        public ResponseEntity<String> run(String id) {
+            return ResponseEntity.ok(id);
+        }
+    }
+
+    @Transactional
+    static class Later {
+
+        @Idempotent(key = "#id")
+        public CompletableFuture<String> run(String id) {
+            return CompletableFuture.completedFuture(id);
+        }
+    }
+
+    @Transactional
+    static class Transport {
+
+        @Idempotent(key = "#id")
+        public void run(String id, HttpServletRequest request) {}
+    }
+
+    @Transactional
+    static class Final {
+
+        @Idempotent(key = "#id")
+        public final void run(String id) {}
+    }
+
+    @Transactional
+    static class SameName {
+
+        @Idempotent(name = "ship", key = "#id")
+        public void ship(String id) {}
+
+        @Idempotent(name = "ship", key = "#id")
+        public void bill(String id) {}
+    }
+
+    @Transactional
+    static class SelfInvocation {
+
+        public void receive(String id) {
+            run(id);
+        }
+
+        @Idempotent(key = "#id")
+        public void run(String id) {}
+    }
+}

@@ -1,0 +1,12 @@
+package io.distlock.txn.autoconfigure.idempotency;
+
+import io.distlock.txn.autoconfigure.ServiceDatabase;
+import java.util.UUID;
+
+class IdempotentTests extends IdempotentContract {
+
+    @Override
+    ServiceDatabase createDatabase() {
+        return new ServiceDatabase("h2", "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    }
+}
