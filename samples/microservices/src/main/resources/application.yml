@@ -4,6 +4,7 @@ distlock:
   txn:
     services: order, stock, account # the same list everywhere
     secret: ${DISTLOCK_SECRET}
+    idempotency.enabled: true       # for @Idempotent
 
 # Replace with your service registry.
 spring.cloud.discovery.client.simple.instances:

@@ -30,6 +30,7 @@ distlock:
     recovery.patience: 10m
     log.scope: service
     xa.enabled: true
+    idempotency.enabled: true
     messages:
       enabled: true
       retry-interval: 1s

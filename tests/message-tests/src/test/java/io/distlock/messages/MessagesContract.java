@@ -177,8 +177,6 @@ abstract class MessagesContract<B extends TestBroker> {
     @Test
     void consumerOfTheRecipeProcessesARedeliveredMessageOnce() {
         JdbcClient consumed = deployment.database(Deployment.WAREHOUSE);
-        consumed.sql("CREATE TABLE processed_message (id VARCHAR(100) PRIMARY KEY)")
-                .update();
         consumed.sql("CREATE TABLE shipment (order_id TEXT)").update();
         JdbcClient stored = deployment.database(Deployment.ORDER);
         stored.sql("CREATE TABLE sent AS SELECT * FROM distlock_txn_branch LIMIT 0")

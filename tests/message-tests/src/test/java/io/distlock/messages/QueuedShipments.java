@@ -1,5 +1,6 @@
 package io.distlock.messages;
 
+import io.distlock.txn.Idempotent;
 import io.distlock.txn.messaging.TransactionalMessages;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -18,13 +19,9 @@ class QueuedShipments {
     }
 
     @RabbitListener(queues = "orders")
+    @Idempotent(name = "ship", key = "#messageId")
     @Transactional
     public void ship(@Payload String order, @Header(TransactionalMessages.MESSAGE_ID_HEADER) String messageId) {
-        int inserted = jdbc.sql("INSERT INTO processed_message (id) VALUES (?) ON CONFLICT DO NOTHING")
-                .param(messageId)
-                .update();
-        if (inserted == 1) {
-            jdbc.sql("INSERT INTO shipment (order_id) VALUES (?)").param(order).update();
-        }
+        jdbc.sql("INSERT INTO shipment (order_id) VALUES (?)").param(order).update();
     }
 }

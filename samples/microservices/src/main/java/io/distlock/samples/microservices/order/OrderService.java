@@ -1,6 +1,7 @@
 package io.distlock.samples.microservices.order;
 
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Idempotent;
 import java.util.Optional;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
@@ -19,10 +20,10 @@ class OrderService {
         this.account = account;
     }
 
+    @Idempotent(name = "place-order", key = "#order.id")
     @DistributedTransaction(businessKey = "#order.id")
     @Transactional
     public void place(Order order) {
-        // The insert comes first, so that a duplicate fails before it calls a service.
         jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")
                 .params(order.id(), order.customer(), order.item(), order.quantity(), order.amount())
                 .update();

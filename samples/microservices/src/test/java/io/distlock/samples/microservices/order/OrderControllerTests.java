@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.verify;
 
+import io.distlock.txn.IdempotencyKeyReusedException;
 import io.distlock.txn.test.AutoConfigureTestTransactions;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -50,6 +51,6 @@ class OrderControllerTests {
         controller.place(order);
 
         assertThatThrownBy(() -> controller.place(new Order(1, "bob", "book", 1, 15)))
-                .hasMessageContaining("The id is taken");
+                .isInstanceOf(IdempotencyKeyReusedException.class);
     }
 }
