@@ -1,5 +1,5 @@
 /**
- * A register whose changes a majority of independent servers agrees on: what users touch.
+ * The application API for registers, whose changes a majority of independent servers agrees on.
  *
  * <p>API: every public type here keeps working in later versions.
  */

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The care of a group of acceptors: first start, finding its configuration, and taking back one that has lost its memory. Nothing of
- * this happens by itself. Thread-safe; no method blocks.
+ * Administers a group of acceptors: bootstraps it, discovers its configuration, and readmits an acceptor that has lost its data. None
+ * of this is automatic. Thread-safe; no method blocks.
  *
  * <pre>{@code
  * cluster.bootstrap();      // once in the life of the group

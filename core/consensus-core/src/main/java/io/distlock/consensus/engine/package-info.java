@@ -1,5 +1,5 @@
 /**
- * Runs the protocol: time-outs, repetition, one change at a time per key, and the care of a group of acceptors.
+ * Runs the protocol: timeouts, retries, one change at a time per key, and the administration of an acceptor group.
  *
  * <p>API: {@link PaxosCluster}, {@link PaxosOptions}, {@link PaxosRuntime}, {@link PaxosListener}, {@link GroupRegister}, {@link
  * GroupStatus}, {@link AcceptorStatus}, {@link Standing}, {@link GroupNotStartedException}, {@link SweepFailedException}; the rest may
