@@ -3,10 +3,23 @@ import fs from 'node:fs';
 import path from 'node:path/posix';
 
 const output = process.argv[2];
-const pending = new Set(['docs/README.md', 'docs/zh-CN/README.md']);
+const CHINESE = 'docs/zh-CN/';
+const API_SOURCE = /^(?!samples\/|tests\/).*\/src\/main\/java\/(io\/distlock\/.+)\.java$/;
 
-function pageOf(file) {
-    return (file.startsWith('docs/') ? file.slice('docs/'.length) : `project/${file}`).replace(/README\.md$/, 'index.md');
+/** The source file of each page of the site. It grows while links are adjusted. */
+const pending = new Map([['index.md', 'docs/README.md'], ['zh-CN/index.md', `${CHINESE}README.md`]]);
+
+/**
+ * Returns the page to which a link from another page leads. The Chinese site has its own copy of each untranslated page, so that its
+ * search and navigation cover the whole manual.
+ */
+function pageOf(file, from) {
+    if (!file.startsWith('docs/')) {
+        return `project/${file}`.replace(/README\.md$/, 'index.md');
+    }
+    const name = file.slice('docs/'.length);
+    const isCopied = from.startsWith('zh-CN/') && !file.startsWith(CHINESE) && !fs.existsSync(CHINESE + name);
+    return `${isCopied ? 'zh-CN/' : ''}${name}`.replace(/README\.md$/, 'index.md');
 }
 
 function write(file, content) {
@@ -14,18 +27,23 @@ function write(file, content) {
     fs.writeFileSync(`${output}/${file}`, content);
 }
 
-function adjust(link, page) {
+function adjust(link, source, page) {
     if (/^([a-z]+:|#)/.test(link)) {
         return link;
     }
     const [name, anchor] = link.split('#');
-    const file = path.join(path.dirname(page), name);
+    const file = path.join(path.dirname(source), name);
     if (!fs.existsSync(file) || !fs.statSync(file).isFile()) {
-        throw new Error(`${page} links to ${link}, which is not a file`);
+        throw new Error(`${source} links to ${link}, which is not a file`);
     }
     if (file.endsWith('.md')) {
-        pending.add(file);
-        return `/${pageOf(file)}${anchor ? `#${anchor}` : ''}`;
+        const target = pageOf(file, page);
+        pending.set(target, file);
+        return `/${target}${anchor ? `#${anchor}` : ''}`;
+    }
+    // In the repository, a link to the source of an API type shows its Javadoc. The site has the generated page.
+    if (API_SOURCE.test(file)) {
+        return file.replace(API_SOURCE, '/api/$1.html');
     }
     // Browsers display text files, but would download sources.
     const copy = `files/${path.basename(file)}${file.endsWith('.java') ? '.txt' : ''}`;
@@ -33,11 +51,11 @@ function adjust(link, page) {
     return `/${copy}`;
 }
 
-for (const page of pending) {
-    const text = fs.readFileSync(page, 'utf8')
-        .replace(/```[^]*?```|]\(([^)\s]+)\)/g, (match, link) => link ? `](${adjust(link, page)})` : match)
+for (const [page, source] of pending) {
+    const text = fs.readFileSync(source, 'utf8')
+        .replace(/```[^]*?```|]\(([^)\s]+)\)/g, (match, link) => link ? `](${adjust(link, source, page)})` : match)
         .replace(/^- \[ ] /gm, '- ☐ ');
-    write(pageOf(page), text);
+    write(page, text);
 }
 
 const contents = fs.readFileSync('docs/README.md', 'utf8');

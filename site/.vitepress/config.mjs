@@ -16,10 +16,19 @@ function chapters(frontPage) {
     }));
 }
 
-/** Splits names such as distlock.txn.lock-wait at their punctuation, and Chinese text into words. Also runs in the browser. */
+/**
+ * Splits names such as distlock.txn.lock-wait at their punctuation, and Chinese text into words. Each pair of hyphenated words is a term too,
+ * so that lock-wait does not match every section about locks and waiting. Also runs in the browser.
+ */
 function tokenize(text) {
     const words = new Intl.Segmenter('zh', {granularity: 'word'}).segment(text.replace(/[._:]/g, ' '));
-    return [...words].filter(word => word.isWordLike && !/^[a-z]$/i.test(word.segment)).map(word => word.segment);
+    const pairs = [...text.matchAll(/\b(?=([a-z]+-[a-z]+))/gi)].map(([, pair]) => pair);
+    return [...words].filter(word => word.isWordLike && !/^[a-z]$/i.test(word.segment)).map(word => word.segment).concat(pairs);
+}
+
+/** Favors the configuration reference for property names, because its long tables would rank last. Runs in the browser. */
+function boostDocument(id, term) {
+    return term.includes('-') && id.includes('/reference/configuration.') ? 10 : 1;
 }
 
 function renderBlocks(markdown) {
@@ -30,6 +39,19 @@ function renderBlocks(markdown) {
         : fence(tokens, index, ...rest);
     // Indented blocks look like fenced ones.
     rules.code_block = fence;
+}
+
+function renderInline(markdown) {
+    const rules = markdown.renderer.rules;
+    const {code_inline: code, link_open: link} = rules;
+    // A long name can wrap after its dots and slashes, so that it does not widen its table.
+    rules.code_inline = (tokens, index, ...rest) => tokens[index].content.length > 24
+        ? code(tokens, index, ...rest).replace(/(?<=\w[./])(?=\w)/g, '<wbr>')
+        : code(tokens, index, ...rest);
+    // The Javadoc is not part of VitePress. A target keeps its router from handling the link.
+    rules.link_open = (tokens, index, ...rest) => tokens[index].attrGet('href').startsWith('/api/')
+        ? `<a href="${base}${tokens[index].attrGet('href').slice(1)}" target="_self">`
+        : link(tokens, index, ...rest);
 }
 
 const javadoc = {text: 'Javadoc', link: '/api/index.html', target: '_self', noIcon: true};
@@ -44,7 +66,7 @@ export default defineConfig({
         // As on GitHub: the same anchors, and braces are plain text.
         anchor: {slugify: title => title.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-')},
         attrs: {disable: true},
-        config: renderBlocks,
+        config: markdown => markdown.use(renderBlocks).use(renderInline),
     },
     locales: {
         root: {label: 'English', lang: 'en', themeConfig: {sidebar: chapters('index.md')}},
@@ -69,13 +91,13 @@ export default defineConfig({
             provider: 'local',
             options: {
                 detailedView: true,
-                miniSearch: {options: {tokenize}, searchOptions: {combineWith: 'AND', fuzzy: false}},
+                miniSearch: {options: {tokenize}, searchOptions: {combineWith: 'AND', fuzzy: false, boostDocument}},
                 locales: {
                     'zh-CN': {
                         translations: {
                             button: {buttonText: '搜索', buttonAriaLabel: '搜索'},
                             modal: {
-                                noResultsText: '中文页面中没有找到',
+                                noResultsText: '没有找到',
                                 footer: {selectText: '选择', navigateText: '切换', closeText: '关闭'},
                             },
                         },
