@@ -1,0 +1,5 @@
+/** The application of first-lock.md. */
+@NullMarked
+package io.distlock.documentation.snippet.firstlock;
+
+import org.jspecify.annotations.NullMarked;

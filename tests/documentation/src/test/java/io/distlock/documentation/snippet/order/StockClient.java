@@ -1,0 +1,15 @@
+package io.distlock.documentation.snippet.order;
+
+import java.util.List;
+
+/** Stands for the Feign client of the tutorial, with the operations that the guides add. */
+interface StockClient {
+
+    void deduct(String item, int quantity);
+
+    void deductAll(List<String> items);
+
+    void restock(String item, int quantity);
+
+    int level(String item);
+}
