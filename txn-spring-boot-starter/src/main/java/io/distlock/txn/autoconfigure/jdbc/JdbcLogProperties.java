@@ -19,7 +19,7 @@ import org.springframework.util.StringUtils;
  * @param password Login password for that URL.
  * @param tablePrefix Table name prefix, optionally including a schema. A service log appends "service_".
  * @param initializeSchema When missing tables are created.
- * @param lease Time without a heartbeat after which a coordinator is fenced.
+ * @param lease Time without a heartbeat after which a coordinator is revoked.
  * @param stepTimeout Operation timeout, after which the outcome is unknown.
  * @param lockTimeout Time that a statement waits for a lock.
  * @param rideTimeout Maximum idle time between recording a decision and committing it.
