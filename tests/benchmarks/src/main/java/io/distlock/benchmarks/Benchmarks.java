@@ -11,6 +11,7 @@ import io.distlock.benchmarks.order.Orders;
 import io.distlock.benchmarks.process.ProcessCosts;
 import io.distlock.benchmarks.soak.Soak;
 import io.distlock.benchmarks.start.Starts;
+import io.distlock.benchmarks.txn.AnnotationCosts;
 import io.distlock.benchmarks.txn.Transfers;
 import io.distlock.benchmarks.txn.UnannotatedMethod;
 import java.time.Duration;
@@ -73,6 +74,7 @@ public final class Benchmarks {
         subjects.put("database", new DatabaseLocks(arguments.locks(), arguments.latency(), arguments.databases()));
         subjects.put("transfers", new Transfers());
         subjects.put("unannotated", new UnannotatedMethod());
+        subjects.put("annotations", new AnnotationCosts());
         subjects.put("orders", new Orders());
         subjects.put("messages", new Messages(arguments.drainedMessages()));
         subjects.put("process", new ProcessCosts());

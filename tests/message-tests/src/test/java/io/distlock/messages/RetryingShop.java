@@ -7,7 +7,6 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.messaging.PublishHook;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.io.IOException;
-import java.io.OutputStream;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -23,7 +22,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** The services of {@link RetriedOrdersIT}. An instance stops the orders whose key begins with its {@code shop.instance}. */
+/** Both services, as a worker process. It stops the orders whose key begins with its {@code shop.instance}, until it reads any command. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({Stops.class, RetryingShop.Orders.class, RetryingShop.Endpoints.class, PublishHook.class})
@@ -33,7 +32,9 @@ class RetryingShop {
         ConfigurableApplicationContext context = SpringApplication.run(RetryingShop.class, arguments);
         context.getBean(PublishHook.class).set(context.getBean(Stops.class)::at);
         WorkerEvent.tell(System.out, "ready");
-        System.in.transferTo(OutputStream.nullOutputStream());
+        while (System.in.read() >= 0) {
+            context.getBean(Stops.class).release();
+        }
         Runtime.getRuntime().halt(0);
     }
 

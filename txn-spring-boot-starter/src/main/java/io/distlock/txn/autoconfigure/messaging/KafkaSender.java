@@ -38,9 +38,8 @@ import org.springframework.kafka.core.ProducerFactory;
  */
 final class KafkaSender implements AutoCloseable {
 
-    /** Kafka's own text suggests a missing topic, but a broker's response to that effect would be the cause of the timeout. */
-    private static final String UNREACHABLE =
-            "Kafka is probably down or unreachable: no broker has confirmed the topic. ";
+    /** Kafka's own texts suggest a missing topic or an expired record. A broker's response would be the cause of the timeout. */
+    private static final String UNREACHABLE = "Kafka is probably down or unreachable: no broker has responded. ";
 
     static final String CLIENT_ID = "distlock-messages";
 
@@ -270,7 +269,10 @@ final class KafkaSender implements AutoCloseable {
                         session.cluster.checkDelivered(message);
                         result.complete(null);
                     } else if (!Thread.currentThread().equals(caller)) {
-                        failed(failure);
+                        failed(
+                                failure instanceof TimeoutException && failure.getCause() == null
+                                        ? new TimeoutException(UNREACHABLE + failure.getMessage())
+                                        : failure);
                     } else { // the producer has not taken the record
                         isRefused.set(true);
                         refused(producer, failure, waitedMillis);

@@ -73,6 +73,19 @@ class KafkaSenderTests {
     }
 
     @Test
+    void expiredRecordNamesTheBroker() {
+        StubProducer producer = new StubProducer(callback -> CompletableFuture.runAsync(
+                        () -> callback.onCompletion(null, new TimeoutException("Expiring 1 record(s)")),
+                        task -> new Thread(task).start())
+                .join());
+
+        assertThat(start(producer).result())
+                .failsWithin(TestTimeout.LIMIT)
+                .withThrowableThat()
+                .withMessageContainingAll("Kafka is probably down or unreachable", "Expiring 1 record(s)");
+    }
+
+    @Test
     void timeoutKeepsItsCause() {
         assertThat(refusedBecauseOf(new UnknownTopicOrPartitionException("unknown"))
                         .result())
