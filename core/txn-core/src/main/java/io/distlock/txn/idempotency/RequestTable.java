@@ -50,7 +50,7 @@ public final class RequestTable {
 
     public void requireReadable() throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT id, name, fingerprint, result, expires_at FROM distlock_txn_request LIMIT 0");
+            statement.execute("SELECT id, name, fingerprint, result, expires_at FROM distlock_txn_request WHERE 1 = 0");
         }
     }
 
