@@ -1,18 +1,26 @@
 package io.distlock.txn.tcc.codec;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
@@ -26,6 +34,8 @@ public final class Digest {
             .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY)
                     .withGetterVisibility(Visibility.NONE)
                     .withIsGetterVisibility(Visibility.NONE))
+            .annotationIntrospector(new WithoutPresentation())
+            .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .addModule(new SimpleModule().addSerializer(Set.class, new SortedElements()))
             .build();
@@ -64,6 +74,32 @@ public final class Digest {
         return node.isArray()
                 ? node.valueStream().map(Digest::canonical).collect(Collectors.joining(",", "[", "]"))
                 : node.toString();
+    }
+
+    /** Ignores the annotations that hide, mask or shorten a field in responses. Those that break cycles still apply. */
+    private static final class WithoutPresentation extends JacksonAnnotationIntrospector {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated member) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Object findSerializer(MapperConfig<?> config, Annotated annotated) {
+            return annotated instanceof AnnotatedClass ? super.findSerializer(config, annotated) : null;
+        }
+
+        @Override
+        public JsonFormat.@Nullable Value findFormat(MapperConfig<?> config, Annotated annotated) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Object findFilterId(MapperConfig<?> config, Annotated annotated) {
+            return null;
+        }
     }
 
     private static final class SortedElements extends ValueSerializer<Object> {

@@ -3,6 +3,9 @@ package io.distlock.txn.tcc.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonFilter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,12 +22,41 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonSerialize;
 
 class DigestTests {
 
     record Line(String item, Set<Integer> options) {}
 
     record Extended(Set<Integer> options, String item, @Nullable String note) {}
+
+    record WriteOnly(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String card) {}
+
+    record Masked(@JsonSerialize(using = Mask.class) String card) {}
+
+    @JsonFilter("ofTheApplication")
+    record Formatted(@JsonFormat(pattern = "yyyy-MM-dd") Instant time) {}
+
+    static final class Mask extends ValueSerializer<String> {
+
+        @Override
+        public void serialize(String value, JsonGenerator json, SerializationContext context) {
+            json.writeString("****");
+        }
+    }
+
+    enum Account {
+        CHECKING,
+        SAVINGS;
+
+        @Override
+        public String toString() {
+            return "a translated label";
+        }
+    }
 
     @SuppressWarnings("UnusedVariable") // read by reflection
     static final class Command {
@@ -81,6 +113,28 @@ class DigestTests {
                 new Command(2));
 
         assertThat(values.map(DigestTests::digest)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void writeOnlyFieldCounts() {
+        assertThat(digest(new WriteOnly("1"))).isNotEqualTo(digest(new WriteOnly("2")));
+    }
+
+    @Test
+    void maskedFieldCounts() {
+        assertThat(digest(new Masked("1"))).isNotEqualTo(digest(new Masked("2")));
+    }
+
+    @Test
+    void formatsAndFiltersDoNotApply() {
+        assertThat(digest(new Formatted(Instant.ofEpochSecond(1))))
+                .isNotEqualTo(digest(new Formatted(Instant.ofEpochSecond(2))));
+    }
+
+    @Test
+    void enumCountsByItsName() {
+        assertThat(digest(Account.CHECKING)).isEqualTo(digest("CHECKING"));
+        assertThat(digest(Map.of(Account.SAVINGS, 1))).isEqualTo(digest(Map.of("SAVINGS", 1)));
     }
 
     @Test
