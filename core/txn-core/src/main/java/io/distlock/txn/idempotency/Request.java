@@ -41,7 +41,8 @@ public record Request(String name, String id, String fingerprint) {
                 Digest.of(subject, Arrays.asList(principal, arguments)));
     }
 
-    private static void requireValid(String name, @Nullable Object key) {
+    /** Throws {@link InvalidIdempotencyKeyException} if a key, or a part of one, is missing or too long. */
+    public static void requireValid(String name, @Nullable Object key) {
         if (key instanceof Optional<?> optional) {
             requireValid(name, optional.orElse(null));
         } else if (key instanceof Collection<?> parts && !parts.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.idempotency.Request;
 import java.lang.reflect.Method;
@@ -11,6 +12,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.OpPlus;
+import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.util.ObjectUtils;
 
 /** Derives the {@link Request} from the arguments of one method. Thread-safe. */
@@ -34,12 +39,14 @@ final class RequestReader {
     private final String service;
     private final String name;
     private final MethodExpression key;
+    private final List<MethodExpression> operands = new ArrayList<>();
     private final List<Integer> compared = new ArrayList<>();
 
     RequestReader(String service, String name, MethodExpression key, Method method) {
         this.service = service;
         this.name = name;
         this.key = key;
+        addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
             Class<?> type = method.getParameterTypes()[i];
             if (Principal.class.isAssignableFrom(type)
@@ -62,6 +69,7 @@ final class RequestReader {
 
     Request read(@Nullable Object[] arguments) {
         List<@Nullable Object> all = Arrays.asList(arguments);
+        operands.forEach(operand -> Request.requireValid(name, operand.evaluate(all)));
         List<@Nullable Object> data = new ArrayList<>();
         compared.forEach(index -> data.add(all.get(index)));
         String principal = Stream.of(arguments)
@@ -71,6 +79,20 @@ final class RequestReader {
                 .or(CurrentPrincipal::name)
                 .orElse(null);
         return Request.of(service, name, ObjectUtils.unwrapOptional(key.evaluate(all)), principal, data);
+    }
+
+    /** Concatenation turns a missing value into text, which all requests without a key would share. */
+    private void addOperands(SpelNode node, ExpressionScope scope) {
+        if (!(node instanceof OpPlus)) {
+            return;
+        }
+        for (int i = 0; i < node.getChildCount(); i++) {
+            SpelNode operand = node.getChild(i);
+            if (operand instanceof VariableReference || operand instanceof CompoundExpression) {
+                operands.add(MethodExpression.parse(scope, "key", operand.toStringAST()));
+            }
+            addOperands(operand, scope);
+        }
     }
 
     private static boolean isOfTransport(Class<?> type) {

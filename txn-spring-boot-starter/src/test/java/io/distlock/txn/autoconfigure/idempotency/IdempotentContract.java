@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -237,6 +238,21 @@ abstract class IdempotentContract {
             authenticate("alice");
             assertThat(shop.place("secret-key", TEA).number()).isOne();
             assertThat(calls("rejected")).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void missingPartOfAConcatenatedKeyIsRejected() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.placeWithJoinedKey(Map.of("id", "a"));
+            shop.placeWithJoinedKey(Map.of("id", "a"));
+
+            assertThatThrownBy(() -> shop.placeWithJoinedKey(Map.of()))
+                    .isInstanceOf(InvalidIdempotencyKeyException.class);
+            assertThatThrownBy(() -> shop.placeWithJoinedKey(Map.of("id", "")))
+                    .isInstanceOf(InvalidIdempotencyKeyException.class);
+            assertThat(count("placed")).isOne();
         });
     }
 

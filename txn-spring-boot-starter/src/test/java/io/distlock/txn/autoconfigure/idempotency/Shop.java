@@ -8,6 +8,7 @@ import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ibatis.annotations.Insert;
@@ -93,6 +94,12 @@ class Shop {
         Counter counter = entities.getObject().find(Counter.class, 1);
         counter.hits++;
         return counter;
+    }
+
+    @Idempotent(key = "#tenant + ':' + #headers['id'] + (#headers['suffix'] ?: '')")
+    @Transactional
+    public void placeWithJoinedKey(Map<String, String> headers) {
+        mapper.insert("tea");
     }
 
     static Callable<?> failingChecked() {
