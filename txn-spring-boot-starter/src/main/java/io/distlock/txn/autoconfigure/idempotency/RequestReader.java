@@ -4,6 +4,7 @@ import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.idempotency.Request;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.VariableReference;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /** Derives the {@link Request} from the arguments of one method. Thread-safe. */
@@ -40,15 +42,17 @@ final class RequestReader {
     private final String name;
     private final MethodExpression key;
     private final List<MethodExpression> operands = new ArrayList<>();
+    private final Class<?>[] types;
     private final List<Integer> compared = new ArrayList<>();
 
     RequestReader(String service, String name, MethodExpression key, Method method) {
         this.service = service;
         this.name = name;
         this.key = key;
+        this.types = method.getParameterTypes();
         addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
-            Class<?> type = method.getParameterTypes()[i];
+            Class<?> type = types[i];
             if (Principal.class.isAssignableFrom(type)
                     || MergedAnnotations.from(method.getParameters()[i]).isPresent(AUTHENTICATION_PRINCIPAL)) {
                 continue; // only its name counts, because tokens and session data change
@@ -71,7 +75,7 @@ final class RequestReader {
         List<@Nullable Object> all = Arrays.asList(arguments);
         operands.forEach(operand -> Request.requireValid(name, operand.evaluate(all)));
         List<@Nullable Object> data = new ArrayList<>();
-        compared.forEach(index -> data.add(all.get(index)));
+        compared.forEach(index -> data.add(withSubtype(types[index], all.get(index))));
         String principal = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
                 .map(argument -> ((Principal) argument).getName())
@@ -93,6 +97,17 @@ final class RequestReader {
             }
             addOperands(operand, scope);
         }
+    }
+
+    /** Commands such as a deposit and a withdrawal can have the same fields. The class of a collection says nothing. */
+    private static @Nullable Object withSubtype(Class<?> declared, @Nullable Object argument) {
+        boolean isOpen = Modifier.isAbstract(declared.getModifiers())
+                && !declared.isPrimitive()
+                && !declared.isArray()
+                && !declared.getName().startsWith("java.");
+        return isOpen && argument != null
+                ? List.of(ClassUtils.getUserClass(argument).getSimpleName(), argument)
+                : argument;
     }
 
     private static boolean isOfTransport(Class<?> type) {

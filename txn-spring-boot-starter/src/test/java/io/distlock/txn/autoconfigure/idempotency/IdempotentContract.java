@@ -257,6 +257,18 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void otherSubtypeWithTheSameFieldsIsRejected() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.handle("a", new Shop.Deposit(5));
+
+            assertThat(shop.handle("a", new Shop.Deposit(5))).isOne();
+            assertThatThrownBy(() -> shop.handle("a", new Shop.Withdrawal(5)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);

@@ -24,6 +24,12 @@ class Shop {
 
     record Receipt(int number, String item) {}
 
+    sealed interface Command {}
+
+    record Deposit(int amount) implements Command {}
+
+    record Withdrawal(int amount) implements Command {}
+
     interface Orders {
 
         @Insert("INSERT INTO placed VALUES (#{item})")
@@ -100,6 +106,12 @@ class Shop {
     @Transactional
     public void placeWithJoinedKey(Map<String, String> headers) {
         mapper.insert("tea");
+    }
+
+    @Idempotent(key = "#requestId")
+    @Transactional
+    public int handle(String requestId, Command command) {
+        return runs.incrementAndGet();
     }
 
     static Callable<?> failingChecked() {
