@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
@@ -25,6 +26,9 @@ final class RequestReader {
 
     private static final String AUTHENTICATION_PRINCIPAL =
             "org.springframework.security.core.annotation.AuthenticationPrincipal";
+
+    private static final String HEADERS = "org.springframework.messaging.handler.annotation.Headers";
+    private static final String MESSAGE_HEADERS = "org.springframework.messaging.MessageHeaders";
 
     /** Objects of a transport differ between deliveries, and a replay would skip their use, such as an acknowledgment. */
     private static final List<String> TRANSPORT_PACKAGES = List.of(
@@ -53,14 +57,15 @@ final class RequestReader {
         addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
             Class<?> type = types[i];
-            if (Principal.class.isAssignableFrom(type)
-                    || MergedAnnotations.from(method.getParameters()[i]).isPresent(AUTHENTICATION_PRINCIPAL)) {
+            MergedAnnotations annotations = MergedAnnotations.from(method.getParameters()[i]);
+            if (Principal.class.isAssignableFrom(type) || annotations.isPresent(AUTHENTICATION_PRINCIPAL)) {
                 continue; // only its name counts, because tokens and session data change
             }
-            if (isOfTransport(type)) {
+            ResolvableType declared = ResolvableType.forMethodParameter(method, i);
+            if (annotations.isPresent(HEADERS) || holdsTransport(declared)) {
                 throw IdempotentAnnotation.invalid(
                         method,
-                        "a parameter of type %s cannot be compared between calls".formatted(type.getName()),
+                        "a parameter of type %s cannot be compared between calls".formatted(declared),
                         "Annotate a method that takes only the data of the request, and call it from this one.");
             }
             compared.add(i);
@@ -110,9 +115,17 @@ final class RequestReader {
                 : argument;
     }
 
+    private static boolean holdsTransport(ResolvableType type) {
+        Stream<ResolvableType> elements =
+                type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
+        return Stream.concat(Stream.of(type), elements)
+                .map(ResolvableType::toClass)
+                .anyMatch(RequestReader::isOfTransport);
+    }
+
     private static boolean isOfTransport(Class<?> type) {
         return TRANSPORT_PACKAGES.stream().anyMatch(type.getName()::startsWith)
                 && DATA_TYPES.stream().noneMatch(type.getName()::startsWith)
-                && !Map.class.isAssignableFrom(type);
+                && (!Map.class.isAssignableFrom(type) || type.getName().equals(MESSAGE_HEADERS));
     }
 }

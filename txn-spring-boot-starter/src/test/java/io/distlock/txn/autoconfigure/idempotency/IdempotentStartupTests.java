@@ -5,6 +5,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.distlock.txn.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -25,8 +27,11 @@ import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfigu
 import org.springframework.core.PriorityOrdered;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.messaging.MessageHeaders;
+import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.multipart.MultipartFile;
 
 class IdempotentStartupTests {
 
@@ -50,6 +55,10 @@ class IdempotentStartupTests {
                 arguments(Response.class, "cannot be restored"),
                 arguments(Later.class, "not complete when its transaction ends"),
                 arguments(Transport.class, "HttpServletRequest cannot be compared"),
+                arguments(FileArray.class, "MultipartFile[] cannot be compared"),
+                arguments(FileList.class, "MultipartFile> cannot be compared"),
+                arguments(HeaderMap.class, "cannot be compared"),
+                arguments(AllHeaders.class, "MessageHeaders cannot be compared"),
                 arguments(Final.class, "cannot intercept"),
                 arguments(SameName.class, "have the same name 'ship'"));
     }
@@ -180,6 +189,34 @@ class IdempotentStartupTests {
 
         @Idempotent(key = "#id")
         public void run(String id, HttpServletRequest request) {}
+    }
+
+    @Transactional
+    static class FileArray {
+
+        @Idempotent(key = "#id")
+        public void run(String id, MultipartFile[] files) {}
+    }
+
+    @Transactional
+    static class FileList {
+
+        @Idempotent(key = "#id")
+        public void run(String id, List<MultipartFile> files) {}
+    }
+
+    @Transactional
+    static class HeaderMap {
+
+        @Idempotent(key = "#id")
+        public void run(String id, @Headers Map<String, Object> headers) {}
+    }
+
+    @Transactional
+    static class AllHeaders {
+
+        @Idempotent(key = "#id")
+        public void run(String id, MessageHeaders headers) {}
     }
 
     @Transactional
