@@ -1,8 +1,13 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.spring.settings.StrictMode;
 import java.security.Principal;
 import java.util.Optional;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
+import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.context.request.RequestContextHolder;
@@ -11,6 +16,8 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 /** Finds the authenticated principal of this thread, in Spring Security or else in the servlet request. */
 final class CurrentPrincipal {
 
+    private static final Log logger = LogFactory.getLog(CurrentPrincipal.class);
+
     private static final boolean HAS_SECURITY =
             isPresent("org.springframework.security.core.context.SecurityContextHolder");
     private static final boolean HAS_SERVLETS = isPresent("jakarta.servlet.http.HttpServletRequest")
@@ -18,8 +25,8 @@ final class CurrentPrincipal {
 
     private CurrentPrincipal() {}
 
-    static Optional<String> name() {
-        Optional<String> secured = HAS_SECURITY ? SpringSecurity.name() : Optional.empty();
+    static Optional<String> name(StrictMode strict) {
+        Optional<String> secured = HAS_SECURITY ? SpringSecurity.name(strict) : Optional.empty();
         return secured.isEmpty() && HAS_SERVLETS ? Servlets.name() : secured;
     }
 
@@ -29,10 +36,24 @@ final class CurrentPrincipal {
 
     private static final class SpringSecurity {
 
-        static Optional<String> name() {
+        static Optional<String> name(StrictMode strict) {
             return Optional.ofNullable(SecurityContextHolder.getContext().getAuthentication())
                     .filter(authentication -> !(authentication instanceof AnonymousAuthenticationToken))
-                    .map(Principal::getName);
+                    .map(authentication -> nameOf(authentication, strict));
+        }
+
+        /** Spring Security falls back to toString() for a principal of the application's own class. */
+        private static @Nullable String nameOf(Authentication authentication, StrictMode strict) {
+            String name = authentication.getName();
+            Object user = authentication.getPrincipal();
+            if (name != null && user != null && name.startsWith(user.getClass().getName() + "@")) {
+                strict.report(
+                        logger,
+                        "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name."
+                                .formatted(user.getClass().getName()),
+                        "Let it implement AuthenticatedPrincipal or UserDetails.");
+            }
+            return name;
         }
     }
 

@@ -68,9 +68,10 @@ final class IdempotentMethods {
                         ExpressionVariables.of(beans)),
                 "key",
                 annotation.getString("key"));
+        StrictMode strict = StrictMode.of(environment);
         return new IdempotentMethod(
-                new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method),
-                new StoredResults(name, codecOf(name, method, type), StrictMode.of(environment)),
+                new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method, strict),
+                new StoredResults(name, codecOf(name, method, type), strict),
                 stores.of(new MethodTransactions(beans).dataSourceOf(method, type)),
                 beans.getBeanProvider(CallCounter.class).getIfAvailable(() -> (operation, result) -> {}));
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.idempotency.Request;
@@ -45,14 +46,16 @@ final class RequestReader {
     private final String service;
     private final String name;
     private final MethodExpression key;
+    private final StrictMode strict;
     private final List<MethodExpression> operands = new ArrayList<>();
     private final Class<?>[] types;
     private final List<Integer> compared = new ArrayList<>();
 
-    RequestReader(String service, String name, MethodExpression key, Method method) {
+    RequestReader(String service, String name, MethodExpression key, Method method, StrictMode strict) {
         this.service = service;
         this.name = name;
         this.key = key;
+        this.strict = strict;
         this.types = method.getParameterTypes();
         addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
@@ -85,7 +88,7 @@ final class RequestReader {
                 .filter(Principal.class::isInstance)
                 .map(argument -> ((Principal) argument).getName())
                 .findFirst()
-                .or(CurrentPrincipal::name)
+                .or(() -> CurrentPrincipal.name(strict))
                 .orElse(null);
         return Request.of(service, name, ObjectUtils.unwrapOptional(key.evaluate(all)), principal, data);
     }

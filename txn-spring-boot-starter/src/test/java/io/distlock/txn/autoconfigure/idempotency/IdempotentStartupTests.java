@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.distlock.txn.Idempotent;
@@ -29,6 +30,8 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.Headers;
+import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.multipart.MultipartFile;
@@ -102,6 +105,20 @@ class IdempotentStartupTests {
 
             assertThat(((Advised) bean).getAdvisors()).endsWith(context.getBean(IdempotentAdvisor.class));
             assertThat(bean.next("a")).isEqualTo(bean.next("a"));
+        });
+    }
+
+    @Test
+    void principalWithoutANameIsReported() {
+        class User {}
+        runner.withBean(Valid.class).run(context -> {
+            SecurityContextHolder.getContext().setAuthentication(new TestingAuthenticationToken(new User(), ""));
+            try {
+                assertThatThrownBy(() -> context.getBean(Valid.class).next("a"))
+                        .hasMessageContainingAll(User.class.getName(), "AuthenticatedPrincipal");
+            } finally {
+                SecurityContextHolder.clearContext();
+            }
         });
     }
 
