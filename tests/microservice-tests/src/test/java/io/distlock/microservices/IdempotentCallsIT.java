@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +28,9 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -127,6 +133,33 @@ class IdempotentCallsIT {
         assertThat(rows(to, "entry", key)).isOne();
     }
 
+    /** Under JTA, REQUIRES_NEW begins another distributed transaction, which the remote work joins. */
+    @Test
+    void independentRecordOfRemoteWorkIsReported(CapturedOutput output) throws Exception {
+        String warning = "Service.placeIndependently' commits in its own transaction";
+        Service initiator = SERVICES.get("stock").getBean(Service.class);
+        initiator.setWork(() -> "local");
+        Cluster.inTransaction(SERVICES.get("stock"), () -> initiator.placeIndependently(key + 1));
+        assertThat(output).doesNotContain(warning);
+        initiator.setWork(() -> call("stock", "account", "entries", key));
+
+        Cluster.inTransaction(SERVICES.get("stock"), () -> initiator.placeIndependently(key));
+
+        assertThat(output).contains(warning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void recordInsideATryIsReported(String name, CapturedOutput output) throws Exception {
+        int before = output.length();
+
+        Cluster.inTransaction(
+                SERVICES.get(name),
+                () -> SERVICES.get(name).getBean(Steps.class).enter(key));
+
+        assertThat(output.toString().substring(before)).contains("Service.enter' is called by a @Try method");
+    }
+
     private static String call(String from, String to, String handler, String id) {
         return String.valueOf(SERVICES.get(from)
                 .getBean(RestClient.Builder.class)
@@ -146,7 +179,28 @@ class IdempotentCallsIT {
                 .single();
     }
 
+    @TccParticipant(name = "entries")
+    static class Steps {
+
+        @Autowired
+        private Service service;
+
+        @Autowired
+        private JdbcTemplate jdbc;
+
+        @Try(compensating = true)
+        public void enter(String id) {
+            var unused = service.enter(id);
+        }
+
+        @Cancel
+        public void undo(String id) {
+            jdbc.update("DELETE FROM entry WHERE id = ?", id);
+        }
+    }
+
     @EnableAutoConfiguration
+    @Import(Steps.class)
     @RestController
     static class Service {
 
@@ -164,6 +218,12 @@ class IdempotentCallsIT {
         @Transactional
         public String place(String id) {
             jdbc.update("INSERT INTO entry VALUES (?)", id);
+            return work.get();
+        }
+
+        @Idempotent(key = "#id")
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public String placeIndependently(String id) {
             return work.get();
         }
 

@@ -22,12 +22,19 @@ final class IdempotentMethod {
     private final StoredResults results;
     private final RequestStore store;
     private final CallCounter counter;
+    private final RollbackCheck rollbacks;
 
-    IdempotentMethod(RequestReader requests, StoredResults results, RequestStore store, CallCounter counter) {
+    IdempotentMethod(
+            RequestReader requests,
+            StoredResults results,
+            RequestStore store,
+            CallCounter counter,
+            RollbackCheck rollbacks) {
         this.requests = requests;
         this.results = results;
         this.store = store;
         this.counter = counter;
+        this.rollbacks = rollbacks;
     }
 
     String name() {
@@ -37,6 +44,7 @@ final class IdempotentMethod {
     @Nullable
     Object invoke(MethodInvocation invocation) throws Throwable {
         TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
+        int branches = orRollBack(status, rollbacks::before);
         Claim claim = orRollBack(status, () -> claim(invocation));
         if (claim.storedResult().isPresent()) {
             counter.count(name(), Result.REPLAYED);
@@ -45,7 +53,7 @@ final class IdempotentMethod {
         counter.count(name(), Result.EXECUTED);
         Object result = invocation.proceed();
         if (!status.isRollbackOnly()) {
-            var unused = orRollBack(status, () -> complete(claim.request(), result, status));
+            var unused = orRollBack(status, () -> complete(claim.request(), result, status, branches));
         }
         return result;
     }
@@ -60,7 +68,8 @@ final class IdempotentMethod {
         }
     }
 
-    private String complete(Request request, @Nullable Object result, TransactionStatus status) {
+    private String complete(Request request, @Nullable Object result, TransactionStatus status, int branches) {
+        rollbacks.after(branches);
         if (result != null && !BeanUtils.isSimpleValueType(result.getClass())) {
             status.flush(); // JPA sets the version and timestamps of a returned entity only then
         }

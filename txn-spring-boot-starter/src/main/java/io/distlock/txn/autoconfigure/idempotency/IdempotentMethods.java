@@ -73,7 +73,8 @@ final class IdempotentMethods {
                 new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method, strict),
                 new StoredResults(name, codecOf(name, method, type), strict),
                 stores.of(new MethodTransactions(beans).dataSourceOf(method, type)),
-                beans.getBeanProvider(CallCounter.class).getIfAvailable(() -> (operation, result) -> {}));
+                beans.getBeanProvider(CallCounter.class).getIfAvailable(() -> (operation, result) -> {}),
+                new RollbackCheck(name, strict));
     }
 
     private String nameOf(MergedAnnotation<Idempotent> annotation, Method method, Class<?> type) {
