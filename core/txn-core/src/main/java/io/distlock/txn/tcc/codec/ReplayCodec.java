@@ -85,7 +85,11 @@ public final class ReplayCodec {
 
     private static String reason(Throwable failure) {
         if (failure instanceof InvalidDefinitionException definition) {
-            return definition.getOriginalMessage();
+            // The message can quote the value.
+            JavaType unusable = definition.getType();
+            return unusable == null
+                    ? "a class is not usable with Jackson"
+                    : "Jackson cannot write or create " + unusable.toCanonical();
         }
         return failure.getCause() == null ? failure.getClass().getSimpleName() : reason(failure.getCause());
     }

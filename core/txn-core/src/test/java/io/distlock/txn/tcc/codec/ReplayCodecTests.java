@@ -1,8 +1,10 @@
 package io.distlock.txn.tcc.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,22 @@ class ReplayCodecTests {
     record Receipt(int number, Map<String, Object> details) {}
 
     record Detail(int size) {}
+
+    record Paid(Card card) {}
+
+    static final class Card {
+
+        private final String number;
+
+        Card(String issuer, String account) {
+            this.number = issuer + account;
+        }
+
+        @JsonValue
+        String number() {
+            return number;
+        }
+    }
 
     private final ReplayCodec codec = new ReplayCodec("place", Receipt.class, 1000);
     private final List<String> parts = new ArrayList<>();
@@ -30,6 +48,16 @@ class ReplayCodecTests {
 
         assertThat(result).isInstanceOf(Receipt.class);
         assertThat(parts).containsExactly("field 'code'");
+    }
+
+    @Test
+    void valueWithoutACreatorIsNotQuoted() {
+        ReplayCodec payments = new ReplayCodec("pay", Paid.class, 1000);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> payments.encode(new Paid(new Card("secret", "1")), parts::add))
+                .withMessageContaining("Card")
+                .withMessageNotContaining("secret");
     }
 
     @Test
