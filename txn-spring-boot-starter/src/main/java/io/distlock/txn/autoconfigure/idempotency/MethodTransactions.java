@@ -2,11 +2,15 @@ package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
@@ -43,16 +47,30 @@ final class MethodTransactions extends TransactionAspectSupport {
                     "Add @Transactional, also beside @DistributedTransaction. It must not be read-only, and its propagation must"
                             + " require a transaction.");
         }
-        DataSource dataSource =
-                determineTransactionManager(attribute, type) instanceof PlatformTransactionManager manager
-                        ? ManagerDataSource.of(manager).orElse(null)
-                        : null;
+        TransactionManager selected = determineTransactionManager(attribute, type);
+        DataSource dataSource = selected instanceof PlatformTransactionManager manager
+                ? ManagerDataSource.of(manager).orElse(null)
+                : null;
         if (dataSource == null) {
             throw IdempotentAnnotation.invalid(
                     method,
                     "its transaction manager has no DataSource",
                     "Name the manager of a JDBC or JPA database in @Transactional.");
         }
+        if (selected != null && hidesItsConnection(selected)) {
+            throw IdempotentAnnotation.invalid(
+                    method,
+                    "its JPA transaction does not expose a JDBC connection, so the request cannot commit with its work",
+                    "Set the JpaVendorAdapter of the entity manager factory.");
+        }
         return dataSource;
+    }
+
+    /** A call cannot detect this if the pool disables auto-commit. */
+    private static boolean hidesItsConnection(TransactionManager manager) {
+        BeanWrapperImpl properties =
+                new BeanWrapperImpl(Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(manager), manager));
+        Object dialect = properties.isReadableProperty("jpaDialect") ? properties.getPropertyValue("jpaDialect") : null;
+        return dialect != null && dialect.getClass().getName().equals("org.springframework.orm.jpa.DefaultJpaDialect");
     }
 }

@@ -3,8 +3,10 @@ package io.distlock.txn.autoconfigure.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.txn.Idempotent;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.Headers;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.transaction.annotation.Propagation;
@@ -120,6 +123,17 @@ class IdempotentStartupTests {
                 SecurityContextHolder.clearContext();
             }
         });
+    }
+
+    @Test
+    void jpaWithoutADialectFailsStartup() {
+        JpaTransactionManager manager = new JpaTransactionManager(mock(EntityManagerFactory.class));
+        manager.setDataSource(mock(DataSource.class));
+
+        runner.withBean(JpaTransactionManager.class, () -> manager)
+                .withBean(Valid.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("does not expose a JDBC connection"));
     }
 
     static class AdvisorFirst implements BeanPostProcessor, PriorityOrdered {
