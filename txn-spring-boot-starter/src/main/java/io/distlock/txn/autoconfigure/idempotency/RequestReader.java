@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -87,6 +88,7 @@ final class RequestReader {
         String principal = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
                 .map(argument -> ((Principal) argument).getName())
+                .filter(Objects::nonNull)
                 .findFirst()
                 .or(() -> CurrentPrincipal.name(strict))
                 .orElse(null);

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
@@ -19,6 +20,7 @@ import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.security.Principal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -265,6 +267,16 @@ abstract class IdempotentContract {
             assertThat(shop.handle("a", new Shop.Deposit(5))).isOne();
             assertThatThrownBy(() -> shop.handle("a", new Shop.Withdrawal(5)))
                     .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
+    void principalArgumentMayHaveNoName() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.runFor("a", mock(Principal.class));
+
+            assertThat(shop.runFor("a", mock(Principal.class))).isOne();
         });
     }
 

@@ -7,6 +7,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Table;
 import java.io.IOException;
+import java.security.Principal;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -111,6 +112,12 @@ class Shop {
     @Idempotent(key = "#requestId")
     @Transactional
     public int handle(String requestId, Command command) {
+        return runs.incrementAndGet();
+    }
+
+    @Idempotent(key = "#requestId")
+    @Transactional
+    public int runFor(String requestId, Principal user) {
         return runs.incrementAndGet();
     }
 
