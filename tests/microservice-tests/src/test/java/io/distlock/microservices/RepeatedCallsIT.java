@@ -499,6 +499,41 @@ class RepeatedCallsIT {
         assertThat(output).containsPattern("WARN.*POST /b.*used the driver's API");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    exception | REQUIRES_NEW  | SELECT n, reverse('a') FROM item
+    marked    | NOT_SUPPORTED | SELECT total()
+    unflushed | REQUIRES_NEW  | UPDATE cart SET n = (SELECT n FROM item WHERE id = 1)
+    savepoint | NOT_SUPPORTED | INSERT INTO line SELECT id FROM item WHERE id = 1 AND n < 0
+    """)
+    void independentStatementThatDependsOnAnEarlierWriteWarns(
+            String handler, Propagation propagation, String sql, CapturedOutput output) throws Exception {
+        inTransaction(() -> {
+            run("stock", "a", "INSERT INTO item VALUES (2, 0, 0)", "DELETE FROM item WHERE id = 2");
+            call("order", "stock", handler, () -> independently("stock", propagation)
+                    .executeWithoutResult(status -> jdbc("stock").execute(sql)));
+        });
+
+        assertThat(output).containsPattern("WARN.*POST /" + handler + ".*cannot see");
+    }
+
+    @Test
+    void independentInsertIntoAWrittenTableDoesNotWarn(CapturedOutput output) throws Exception {
+        inTransaction(() -> {
+            run("stock", "a", "INSERT INTO parent VALUES (7, 0, 0)", "DELETE FROM parent WHERE id = 7");
+            call("order", "stock", "statement", () -> independently("stock", Propagation.REQUIRES_NEW)
+                    .executeWithoutResult(status -> {
+                        jdbc("stock").execute("INSERT INTO parent VALUES (8, 0, 0)");
+                        status.setRollbackOnly();
+                    }));
+        });
+
+        assertThat(output).doesNotContain("cannot see");
+    }
+
     @Test
     void readsOfOtherTablesAndAfterTheCommitDoNotWarn(CapturedOutput output) throws Exception {
         AtomicReference<Integer> seen = new AtomicReference<>();
@@ -731,11 +766,16 @@ class RepeatedCallsIT {
         }
     }
 
-    private static void copyIndependently(String service, Propagation propagation, String table) {
-        TransactionTemplate lookup =
+    private static TransactionTemplate independently(String service, Propagation propagation) {
+        TransactionTemplate template =
                 new TransactionTemplate(SERVICES.get(service).getBean(PlatformTransactionManager.class));
-        lookup.setPropagationBehavior(propagation.value());
-        Integer seen = lookup.execute(status -> jdbc(service).queryForObject("SELECT n FROM " + table, Integer.class));
+        template.setPropagationBehavior(propagation.value());
+        return template;
+    }
+
+    private static void copyIndependently(String service, Propagation propagation, String table) {
+        Integer seen = independently(service, propagation)
+                .execute(status -> jdbc(service).queryForObject("SELECT n FROM " + table, Integer.class));
         jdbc(service).update("UPDATE cart SET n = ?", seen);
     }
 

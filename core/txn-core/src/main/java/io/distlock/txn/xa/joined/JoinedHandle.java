@@ -179,7 +179,7 @@ final class JoinedHandle implements InvocationHandler {
         Invocations.Call execution = () -> {
             if (joins) {
                 work.checkUse(pool, statement.connection(), text.sql());
-            } else if (effect == SqlEffect.READ && role.get() != Role.ISOLATED) {
+            } else if (role.get() != Role.ISOLATED && text.mayReadTables()) {
                 work.checkIndependentRead(pool, statement.connection(), text.sql());
             }
             return unchecked.run();

@@ -236,7 +236,7 @@ public final class JoinedWork {
         }
     }
 
-    /** Warns of a query in independent work that would miss the writes of another call. */
+    /** Warns of a statement in independent work that would miss the writes of another call. */
     void checkIndependentRead(JoinedPool pool, Connection connection, String sql) {
         if (!isEnding && transaction instanceof AdoptingTransaction adopting) {
             conflictsOf(pool).warn(adopting.writes(), pool.database(), connection, sql);

@@ -70,6 +70,14 @@ final class StatementText {
                 .toList();
     }
 
+    /** Whether its result can depend on existing rows, also through a routine. False for a plain insert. */
+    boolean mayReadTables() {
+        return effect == SqlEffect.READ
+                || isPlainQuery()
+                || isCall()
+                || !readTables().isEmpty();
+    }
+
     List<String> localSettings() {
         return effect == SqlEffect.UNKNOWN || callsSetConfig() ? LocalSettings.namesIn(sql) : List.of();
     }
