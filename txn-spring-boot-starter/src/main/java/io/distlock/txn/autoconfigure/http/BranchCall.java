@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.OutgoingCall;
@@ -166,6 +167,9 @@ public final class BranchCall implements OutgoingBranch {
                 + "returned %s without a vote. %s".formatted(statusText, explainMissingVote(status));
         if (!ProtocolProbe.UNAVAILABLE.contains(status)) {
             logger.warn(message(what));
+        }
+        if (succeeded && transaction instanceof AdoptingTransaction adopting) {
+            adopting.writes().rejected(message(what)); // the initiator decides whether to retry
         }
         fail(List.of(), what);
     }
