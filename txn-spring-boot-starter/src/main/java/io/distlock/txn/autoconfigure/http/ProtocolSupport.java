@@ -19,6 +19,7 @@ final class ProtocolSupport {
 
     private static final Duration PRESENCE_VALID = Duration.ofSeconds(10);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration TRIAL_INTERVAL = Duration.ofSeconds(30);
 
     /** See {@link ProtocolProbe#run}. */
     @FunctionalInterface
@@ -44,6 +45,14 @@ final class ProtocolSupport {
     /** The service votes although probes fail, so they do not take the route of the calls. */
     private boolean probesBlocked;
 
+    private boolean hasVoted;
+    private boolean hasAnsweredProbe;
+
+    /** A call was admitted although the service seems to be missing, and has not ended yet. */
+    private boolean onTrial;
+
+    private long nextTrialNanos;
+
     /** @param probesFirst whether a probe alone can reject calls, before one has succeeded without a vote */
     ProtocolSupport(Probe probe, boolean probesFirst, Executor executor, LongSupplier nanoTime) {
         this.probe = probe;
@@ -61,8 +70,19 @@ final class ProtocolSupport {
     boolean isMissing(String path, Duration patience) {
         awaitProbe(path, patience);
         synchronized (this) {
-            return missing;
+            return missing && !admitsTrial();
         }
+    }
+
+    /** Without an earlier probe, a service that was replaced looks like one whose gateway blocks probes. Only a call tells them apart. */
+    private boolean admitsTrial() {
+        long now = nanoTime.getAsLong();
+        if (probesFirst || !hasVoted || hasAnsweredProbe || now - nextTrialNanos < 0) {
+            return false;
+        }
+        nextTrialNanos = now + TRIAL_INTERVAL.toNanos();
+        onTrial = true;
+        return true;
     }
 
     /** Whether a probe has failed, and nothing has ever responded at the address of the service. Waits as {@link #isMissing} does. */
@@ -75,6 +95,12 @@ final class ProtocolSupport {
 
     synchronized void voted() {
         responded = true;
+        hasVoted = true;
+        if (onTrial) {
+            onTrial = false;
+            missing = false;
+            suspected = false;
+        }
         if (missing) {
             return; // an earlier call, or one of several instances
         }
@@ -89,7 +115,9 @@ final class ProtocolSupport {
     /** A call has ended without a vote, so the service may have been replaced. */
     synchronized void didNotVote(boolean succeeded) {
         suspected |= succeeded;
+        onTrial = false;
         validUntilNanos = nanoTime.getAsLong();
+        nextTrialNanos = validUntilNanos + TRIAL_INTERVAL.toNanos();
     }
 
     private void awaitProbe(String path, Duration patience) {
@@ -125,6 +153,7 @@ final class ProtocolSupport {
         boolean returned = last == Result.UNREACHABLE && result != Result.UNREACHABLE;
         probesBlocked &= !returned && result != Result.PRESENT && result != Result.MIXED;
         last = result;
+        hasAnsweredProbe |= result == Result.PRESENT || result == Result.MIXED;
         responded |= result != Result.UNREACHABLE;
         suspected &= result != Result.PRESENT && !probesBlocked;
         missing = switch (result) {

@@ -75,6 +75,23 @@ class ProtocolSupportTests {
     }
 
     @Test
+    void callerThatHasNeverProbedResumesAfterAMaintenancePage() {
+        ProtocolSupport lenient =
+                new ProtocolSupport((path, every) -> Result.ABSENT, false, Runnable::run, () -> nanos);
+        lenient.voted();
+        lenient.didNotVote(true);
+        assertThat(lenient.isMissing("", Duration.ZERO)).isTrue();
+
+        nanos += TimeUnit.SECONDS.toNanos(30);
+        assertThat(lenient.isMissing("", Duration.ZERO)).isFalse();
+        assertThat(lenient.isMissing("", Duration.ZERO)).isTrue();
+        lenient.voted();
+
+        nanos += TimeUnit.SECONDS.toNanos(2);
+        assertThat(lenient.isMissing("", Duration.ZERO)).isFalse();
+    }
+
+    @Test
     void probeThatHangsAdmitsTheCall() {
         ProtocolSupport hanging = new ProtocolSupport((path, every) -> Result.ABSENT, true, never -> {}, () -> 0);
 
