@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.MethodExpression;
+import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.idempotency.Request;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -82,7 +83,7 @@ final class RequestReader {
 
     Request read(@Nullable Object[] arguments) {
         List<@Nullable Object> all = Arrays.asList(arguments);
-        operands.forEach(operand -> Request.requireValid(name, operand.evaluate(all)));
+        operands.forEach(operand -> Request.requireValid(name, evaluate(operand, all)));
         List<@Nullable Object> data = new ArrayList<>();
         compared.forEach(index -> data.add(withSubtype(types[index], all.get(index))));
         String principal = Stream.of(arguments)
@@ -92,7 +93,17 @@ final class RequestReader {
                 .findFirst()
                 .or(() -> CurrentPrincipal.name(strict))
                 .orElse(null);
-        return Request.of(service, name, ObjectUtils.unwrapOptional(key.evaluate(all)), principal, data);
+        return Request.of(service, name, ObjectUtils.unwrapOptional(evaluate(key, all)), principal, data);
+    }
+
+    /** The usual cause of a failure is a missing value. Its message could quote another one. */
+    private static @Nullable Object evaluate(MethodExpression expression, List<@Nullable Object> arguments) {
+        try {
+            return expression.evaluate(arguments);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidIdempotencyKeyException(
+                    "The %s cannot be evaluated, probably because a value is null".formatted(expression));
+        }
     }
 
     /** Concatenation turns a missing value into text, which all requests without a key would share. */

@@ -16,6 +16,7 @@ import io.distlock.txn.autoconfigure.idempotency.Shop.Order;
 import io.distlock.txn.autoconfigure.idempotency.Shop.Receipt;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -278,6 +279,28 @@ abstract class IdempotentContract {
 
             assertThat(shop.runFor("a", mock(Principal.class))).isOne();
         });
+    }
+
+    @Test
+    void referencesToOtherEntitiesAreOtherArguments() {
+        runner.withUserConfiguration(Jpa.class).run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            try (EntityManager entities =
+                    context.getBean(EntityManagerFactory.class).createEntityManager()) {
+                shop.runWith("a", entities.getReference(Shop.Counter.class, 1));
+
+                assertThatThrownBy(() -> shop.runWith("a", entities.getReference(Shop.Counter.class, 2)))
+                        .isInstanceOf(IdempotencyKeyReusedException.class);
+            }
+        });
+    }
+
+    @Test
+    void keyExpressionThatFailsOnNullIsAnInvalidKey() {
+        runner.run(
+                context -> assertThatThrownBy(() -> context.getBean(Shop.class).runTrimmed(null))
+                        .isInstanceOf(InvalidIdempotencyKeyException.class)
+                        .hasMessageContaining("#key.trim()"));
     }
 
     @Test

@@ -121,6 +121,16 @@ class Shop {
         return runs.incrementAndGet();
     }
 
+    @Idempotent(key = "#key.trim()")
+    @Transactional
+    public void runTrimmed(@Nullable String key) {}
+
+    @Idempotent(key = "#key")
+    @Transactional
+    public int runWith(Object key, Object argument) {
+        return runs.incrementAndGet();
+    }
+
     static Callable<?> failingChecked() {
         return () -> {
             throw new IOException("declined");

@@ -3,12 +3,14 @@ package io.distlock.txn.tcc.codec;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -88,7 +90,14 @@ public final class Digest {
 
         @Override
         public @Nullable Object findSerializer(MapperConfig<?> config, Annotated annotated) {
-            return annotated instanceof AnnotatedClass ? super.findSerializer(config, annotated) : null;
+            if (!(annotated instanceof AnnotatedClass)) {
+                return null;
+            }
+            return Stream.of(annotated.getRawType().getInterfaces())
+                    .filter(type -> type.getName().equals("org.hibernate.proxy.HibernateProxy"))
+                    .<Object>map(EntityReference::new)
+                    .findFirst()
+                    .orElse(super.findSerializer(config, annotated));
         }
 
         @Override
@@ -99,6 +108,28 @@ public final class Digest {
         @Override
         public @Nullable Object findFilterId(MapperConfig<?> config, Annotated annotated) {
             return null;
+        }
+    }
+
+    /** The fields of a Hibernate proxy are empty, so its ID stands for it. */
+    private static final class EntityReference extends ValueSerializer<Object> {
+
+        private final Class<?> proxyType;
+
+        EntityReference(Class<?> proxyType) {
+            this.proxyType = proxyType;
+        }
+
+        @Override
+        public void serialize(Object proxy, JsonGenerator json, SerializationContext context) {
+            try {
+                Method initializer = proxyType.getMethod("getHibernateLazyInitializer");
+                context.writeValue(
+                        json,
+                        initializer.getReturnType().getMethod("getIdentifier").invoke(initializer.invoke(proxy)));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("The ID of an entity cannot be read", e);
+            }
         }
     }
 

@@ -27,5 +27,6 @@ class OrderServiceTests {
 
         assertThat(orders.find(1)).contains(order);
         verify(stock).deduct("book", 2);
+        verify(account).debit("alice", 30);
     }
 }
