@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Records requests on the connection of the current transaction. Thread-safe. */
 final class RequestStore {
@@ -30,6 +31,12 @@ final class RequestStore {
 
     /** Returns the result of an earlier call, or reserves the key. */
     Optional<String> claim(Request request) {
+        if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            throw new IllegalStateException(
+                    ("The @Idempotent method '%s' joins a read-only transaction, which could commit the request without its work."
+                                    + " Remove readOnly from its caller")
+                            .formatted(request.name()));
+        }
         return inTransaction(table -> table.claim(request, properties.retention(), properties.waitTime()));
     }
 

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
@@ -62,6 +63,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Idempotent methods in local transactions. Each test has an empty database. */
@@ -301,6 +303,26 @@ abstract class IdempotentContract {
                 context -> assertThatThrownBy(() -> context.getBean(Shop.class).runTrimmed(null))
                         .isInstanceOf(InvalidIdempotencyKeyException.class)
                         .hasMessageContaining("#key.trim()"));
+    }
+
+    /** Hibernate does not flush such a transaction, and H2 accepts the record in it. */
+    @Test
+    void readOnlyTransactionOfTheCallerRecordsNothing() {
+        jdbc.execute("CREATE TABLE counter (id INT PRIMARY KEY, hits INT, updates INT)");
+        jdbc.execute("INSERT INTO counter VALUES (1, 0, 0)");
+
+        runner.withUserConfiguration(Jpa.class).run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            TransactionTemplate reading = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            reading.setReadOnly(true);
+
+            Throwable failure = catchThrowable(() -> reading.executeWithoutResult(status -> shop.hit("a")));
+            shop.hit("a");
+
+            assertThat(jdbc.queryForObject("SELECT hits FROM counter", Integer.class))
+                    .isOne();
+            assertThat(failure).hasMessageContaining("joins a read-only transaction");
+        });
     }
 
     @Test
