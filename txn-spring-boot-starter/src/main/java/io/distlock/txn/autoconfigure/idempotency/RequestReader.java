@@ -10,9 +10,11 @@ import java.lang.reflect.Modifier;
 import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -136,7 +138,12 @@ final class RequestReader {
                 type.isArray() ? Stream.of(type.getComponentType()) : Stream.of(type.getGenerics());
         return Stream.concat(Stream.of(type), elements)
                 .map(ResolvableType::toClass)
-                .anyMatch(RequestReader::isOfTransport);
+                .anyMatch(part -> isOfTransport(part) || isReadOnce(part));
+    }
+
+    /** The comparison would leave nothing for the method. */
+    private static boolean isReadOnce(Class<?> type) {
+        return Iterator.class.isAssignableFrom(type) || BaseStream.class.isAssignableFrom(type);
     }
 
     private static boolean isOfTransport(Class<?> type) {

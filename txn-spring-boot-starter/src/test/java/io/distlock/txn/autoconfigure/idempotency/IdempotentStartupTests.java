@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 import io.distlock.txn.Idempotent;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -65,6 +66,8 @@ class IdempotentStartupTests {
                 arguments(FileList.class, "MultipartFile> cannot be compared"),
                 arguments(HeaderMap.class, "cannot be compared"),
                 arguments(AllHeaders.class, "MessageHeaders cannot be compared"),
+                arguments(Lines.class, "Iterator<java.lang.String> cannot be compared"),
+                arguments(LineStream.class, "Stream<java.lang.String> cannot be compared"),
                 arguments(Final.class, "cannot intercept"),
                 arguments(SameName.class, "have the same name 'ship'"));
     }
@@ -248,6 +251,20 @@ class IdempotentStartupTests {
 
         @Idempotent(key = "#id")
         public void run(String id, MessageHeaders headers) {}
+    }
+
+    @Transactional
+    static class Lines {
+
+        @Idempotent(key = "#id")
+        public void run(String id, Iterator<String> lines) {}
+    }
+
+    @Transactional
+    static class LineStream {
+
+        @Idempotent(key = "#id")
+        public void run(String id, Stream<String> lines) {}
     }
 
     @Transactional
