@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
@@ -17,11 +18,15 @@ final class IdempotentAdvisor extends StaticMethodMatcherPointcutAdvisor {
     IdempotentAdvisor(BeanFactory beans) {
         Supplier<IdempotentMethods> methods = SingletonSupplier.of(() -> beans.getBean(IdempotentMethods.class));
         setClassFilter(new IdempotentAnnotation()::isCandidate);
-        setAdvice((MethodInterceptor) invocation -> methods.get()
-                .get(
-                        invocation.getMethod(),
-                        AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(invocation.getThis())))
-                .invoke(invocation));
+        setAdvice((MethodInterceptor) invocation -> {
+            Object target = Objects.requireNonNull(invocation.getThis());
+            if (target instanceof Advised inner && inner.indexOf(this) >= 0) {
+                return invocation.proceed(); // a second proxy creator has applied this advisor again
+            }
+            return methods.get()
+                    .get(invocation.getMethod(), AopProxyUtils.ultimateTargetClass(target))
+                    .invoke(invocation);
+        });
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
@@ -112,6 +113,21 @@ class IdempotentStartupTests {
             assertThat(((Advised) bean).getAdvisors()).endsWith(context.getBean(IdempotentAdvisor.class));
             assertThat(bean.next("a")).isEqualTo(bean.next("a"));
         });
+    }
+
+    /** Applications with Apache Shiro declare this second proxy creator. */
+    @Test
+    void beanWithTwoProxiesRecordsItsRequestOnce() {
+        DefaultAdvisorAutoProxyCreator second = new DefaultAdvisorAutoProxyCreator();
+        second.setProxyTargetClass(true);
+
+        runner.withBean(DefaultAdvisorAutoProxyCreator.class, () -> second)
+                .withBean(Valid.class)
+                .run(context -> {
+                    Valid bean = context.getBean(Valid.class);
+
+                    assertThat(bean.next("a")).isEqualTo(bean.next("a"));
+                });
     }
 
     @Test
