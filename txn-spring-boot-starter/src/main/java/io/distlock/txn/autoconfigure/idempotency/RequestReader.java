@@ -10,6 +10,7 @@ import java.lang.reflect.Modifier;
 import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class RequestReader {
     private final MethodExpression key;
     private final StrictMode strict;
     private final List<MethodExpression> operands = new ArrayList<>();
-    private final Class<?>[] types;
+    private final List<ResolvableType> types = new ArrayList<>();
     private final List<Integer> compared = new ArrayList<>();
 
     RequestReader(String service, String name, MethodExpression key, Method method, StrictMode strict) {
@@ -60,15 +61,14 @@ final class RequestReader {
         this.name = name;
         this.key = key;
         this.strict = strict;
-        this.types = method.getParameterTypes();
         addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
-            Class<?> type = types[i];
+            ResolvableType declared = ResolvableType.forMethodParameter(method, i);
+            types.add(declared);
             MergedAnnotations annotations = MergedAnnotations.from(method.getParameters()[i]);
-            if (Principal.class.isAssignableFrom(type) || annotations.isPresent(AUTHENTICATION_PRINCIPAL)) {
+            if (Principal.class.isAssignableFrom(declared.toClass()) || annotations.isPresent(AUTHENTICATION_PRINCIPAL)) {
                 continue; // only its name counts, because tokens and session data change
             }
-            ResolvableType declared = ResolvableType.forMethodParameter(method, i);
             if (annotations.isPresent(HEADERS) || holdsTransport(declared)) {
                 throw IdempotentAnnotation.invalid(
                         method,
@@ -87,7 +87,7 @@ final class RequestReader {
         List<@Nullable Object> all = Arrays.asList(arguments);
         operands.forEach(operand -> Request.requireValid(name, evaluate(operand, all)));
         List<@Nullable Object> data = new ArrayList<>();
-        compared.forEach(index -> data.add(withSubtype(types[index], all.get(index))));
+        compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
         String principal = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
                 .map(argument -> ((Principal) argument).getName())
@@ -123,14 +123,21 @@ final class RequestReader {
     }
 
     /** Commands such as a deposit and a withdrawal can have the same fields. The class of a collection says nothing. */
-    private static @Nullable Object withSubtype(Class<?> declared, @Nullable Object argument) {
-        boolean isOpen = Modifier.isAbstract(declared.getModifiers())
-                && !declared.isPrimitive()
-                && !declared.isArray()
-                && !declared.getName().startsWith("java.");
-        return isOpen && argument != null
-                ? List.of(ClassUtils.getUserClass(argument).getSimpleName(), argument)
-                : argument;
+    private static @Nullable Object withSubtype(ResolvableType declared, @Nullable Object argument) {
+        if (argument instanceof List<?> elements) {
+            ResolvableType element = declared.asCollection().getGeneric();
+            return elements.stream().map(each -> withSubtype(element, each)).toList();
+        }
+        if (argument == null || argument instanceof Collection || argument instanceof Map) {
+            return argument;
+        }
+        Class<?> type = declared.toClass();
+        boolean isOpen = type == Object.class
+                || (Modifier.isAbstract(type.getModifiers())
+                        && !type.isPrimitive()
+                        && !type.isArray()
+                        && !type.getName().startsWith("java."));
+        return isOpen ? List.of(ClassUtils.getUserClass(argument).getSimpleName(), argument) : argument;
     }
 
     private static boolean holdsTransport(ResolvableType type) {

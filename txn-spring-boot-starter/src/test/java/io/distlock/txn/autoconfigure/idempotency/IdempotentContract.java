@@ -326,6 +326,31 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void otherSubtypeInAListIsRejected() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.handleAll("a", List.of(new Shop.Deposit(5)));
+
+            assertThat(shop.handleAll("a", new ArrayList<>(List.of(new Shop.Deposit(5)))))
+                    .isOne();
+            assertThatThrownBy(() -> shop.handleAll("a", List.of(new Shop.Withdrawal(5))))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
+    void otherClassOfAnUntypedArgumentIsRejected() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.runWith("a", new Shop.Deposit(5));
+
+            assertThat(shop.runWith("a", new Shop.Deposit(5))).isOne();
+            assertThatThrownBy(() -> shop.runWith("a", new Shop.Withdrawal(5)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);

@@ -131,6 +131,12 @@ class Shop {
         return runs.incrementAndGet();
     }
 
+    @Idempotent(key = "#requestId")
+    @Transactional
+    public int handleAll(String requestId, List<Command> commands) {
+        return runs.incrementAndGet();
+    }
+
     static Callable<?> failingChecked() {
         return () -> {
             throw new IOException("declined");
