@@ -55,6 +55,7 @@ final class RequestReader {
     private final List<MethodExpression> operands = new ArrayList<>();
     private final List<ResolvableType> types = new ArrayList<>();
     private final List<Integer> compared = new ArrayList<>();
+    private final List<Integer> users = new ArrayList<>();
 
     RequestReader(String service, String name, MethodExpression key, Method method, StrictMode strict) {
         this.service = service;
@@ -66,8 +67,12 @@ final class RequestReader {
             ResolvableType declared = ResolvableType.forMethodParameter(method, i);
             types.add(declared);
             MergedAnnotations annotations = MergedAnnotations.from(method.getParameters()[i]);
-            if (Principal.class.isAssignableFrom(declared.toClass()) || annotations.isPresent(AUTHENTICATION_PRINCIPAL)) {
+            if (Principal.class.isAssignableFrom(declared.toClass())) {
                 continue; // only its name counts, because tokens and session data change
+            }
+            if (annotations.isPresent(AUTHENTICATION_PRINCIPAL)) {
+                users.add(i);
+                continue;
             }
             if (annotations.isPresent(HEADERS) || holdsTransport(declared)) {
                 throw IdempotentAnnotation.invalid(
@@ -88,13 +93,16 @@ final class RequestReader {
         operands.forEach(operand -> Request.requireValid(name, evaluate(operand, all)));
         List<@Nullable Object> data = new ArrayList<>();
         compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
-        String principal = Stream.of(arguments)
+        List<String> names = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
                 .map(argument -> ((Principal) argument).getName())
                 .filter(Objects::nonNull)
-                .findFirst()
-                .or(() -> CurrentPrincipal.name(strict))
-                .orElse(null);
+                .toList();
+        names.stream().skip(1).forEach(data::add);
+        String principal = names.isEmpty() ? CurrentPrincipal.name(strict).orElse(null) : names.get(0);
+        if (principal == null) {
+            users.forEach(index -> data.add(all.get(index))); // under WebFlux, the thread has no authentication
+        }
         return Request.of(service, name, ObjectUtils.unwrapOptional(evaluate(key, all)), principal, data);
     }
 

@@ -63,6 +63,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.userdetails.User;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -346,6 +347,31 @@ abstract class IdempotentContract {
 
             assertThat(shop.runWith("a", new Shop.Deposit(5))).isOne();
             assertThatThrownBy(() -> shop.runWith("a", new Shop.Withdrawal(5)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    /** WebFlux resolves the argument, but leaves the security context of the thread empty. */
+    @Test
+    void userArgumentCountsIfTheThreadHasNoPrincipal() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.runAs("a", new User("alice", "", List.of()));
+
+            assertThat(shop.runAs("a", new User("alice", "", List.of()))).isOne();
+            assertThatThrownBy(() -> shop.runAs("a", new User("bob", "", List.of())))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
+    void secondPrincipalArgumentCounts() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.invite("a", () -> "alice", () -> "bob");
+
+            assertThat(shop.invite("a", () -> "alice", () -> "bob")).isOne();
+            assertThatThrownBy(() -> shop.invite("a", () -> "alice", () -> "carol"))
                     .isInstanceOf(IdempotencyKeyReusedException.class);
         });
     }

@@ -16,6 +16,7 @@ import org.apache.ibatis.annotations.Insert;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.security.core.annotation.AuthenticationPrincipal;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Idempotent methods that insert a row, and then run the action of the test. */
@@ -134,6 +135,18 @@ class Shop {
     @Idempotent(key = "#requestId")
     @Transactional
     public int handleAll(String requestId, List<Command> commands) {
+        return runs.incrementAndGet();
+    }
+
+    @Idempotent(key = "#requestId")
+    @Transactional
+    public int runAs(String requestId, @AuthenticationPrincipal Object user) {
+        return runs.incrementAndGet();
+    }
+
+    @Idempotent(key = "#requestId")
+    @Transactional
+    public int invite(String requestId, Principal host, Principal guest) {
         return runs.incrementAndGet();
     }
 
