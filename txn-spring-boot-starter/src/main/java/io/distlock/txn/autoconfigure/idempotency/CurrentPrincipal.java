@@ -30,6 +30,10 @@ final class CurrentPrincipal {
         return secured.isEmpty() && HAS_SERVLETS ? Servlets.name() : secured;
     }
 
+    static @Nullable String nameOf(Principal principal, StrictMode strict) {
+        return HAS_SECURITY ? SpringSecurity.nameOf(principal, strict) : principal.getName();
+    }
+
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, CurrentPrincipal.class.getClassLoader());
     }
@@ -43,9 +47,9 @@ final class CurrentPrincipal {
         }
 
         /** Spring Security falls back to toString() for a principal of the application's own class. */
-        private static @Nullable String nameOf(Authentication authentication, StrictMode strict) {
-            String name = authentication.getName();
-            Object user = authentication.getPrincipal();
+        static @Nullable String nameOf(Principal principal, StrictMode strict) {
+            String name = principal.getName();
+            Object user = principal instanceof Authentication authentication ? authentication.getPrincipal() : null;
             if (name != null && user != null && name.startsWith(user.getClass().getName() + "@")) {
                 strict.report(
                         logger,

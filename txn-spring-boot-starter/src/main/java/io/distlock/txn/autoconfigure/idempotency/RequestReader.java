@@ -95,7 +95,7 @@ final class RequestReader {
         compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
         List<String> names = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
-                .map(argument -> ((Principal) argument).getName())
+                .map(argument -> CurrentPrincipal.nameOf((Principal) argument, strict))
                 .filter(Objects::nonNull)
                 .toList();
         names.stream().skip(1).forEach(data::add);

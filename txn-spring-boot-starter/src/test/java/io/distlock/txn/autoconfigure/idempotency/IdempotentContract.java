@@ -377,6 +377,16 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void authenticationArgumentWithoutANameIsReported() {
+        class Customer {}
+        Principal user = new TestingAuthenticationToken(new Customer(), "");
+
+        runner.run(
+                context -> assertThatThrownBy(() -> context.getBean(Shop.class).runFor("a", user))
+                        .hasMessageContaining("AuthenticatedPrincipal"));
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
