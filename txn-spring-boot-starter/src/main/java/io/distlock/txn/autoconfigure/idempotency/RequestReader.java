@@ -22,6 +22,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.InlineList;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.util.ClassUtils;
@@ -118,12 +119,13 @@ final class RequestReader {
 
     /** Concatenation turns a missing value into text, which all requests without a key would share. */
     private void addOperands(SpelNode node, ExpressionScope scope) {
-        if (!(node instanceof OpPlus)) {
+        if (!(node instanceof OpPlus || node instanceof InlineList)) {
             return;
         }
         for (int i = 0; i < node.getChildCount(); i++) {
             SpelNode operand = node.getChild(i);
-            if (operand instanceof VariableReference || operand instanceof CompoundExpression) {
+            if (node instanceof OpPlus
+                    && (operand instanceof VariableReference || operand instanceof CompoundExpression)) {
                 operands.add(MethodExpression.parse(scope, "key", operand.toStringAST()));
             }
             addOperands(operand, scope);

@@ -387,6 +387,16 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void missingOperandWithinACompositeKeyIsRejected() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+
+            assertThat(shop.runWithJoinedPart(7)).isEqualTo(shop.runWithJoinedPart(7));
+            assertThatThrownBy(() -> shop.runWithJoinedPart(null)).isInstanceOf(InvalidIdempotencyKeyException.class);
+        });
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);

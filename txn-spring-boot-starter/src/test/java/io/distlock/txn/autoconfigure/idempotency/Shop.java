@@ -150,6 +150,12 @@ class Shop {
         return runs.incrementAndGet();
     }
 
+    @Idempotent(key = "{#tenant, 'order-' + #id}")
+    @Transactional
+    public int runWithJoinedPart(@Nullable Object id) {
+        return runs.incrementAndGet();
+    }
+
     static Callable<?> failingChecked() {
         return () -> {
             throw new IOException("declined");
