@@ -91,7 +91,7 @@ final class RequestReader {
 
     Request read(@Nullable Object[] arguments) {
         List<@Nullable Object> all = Arrays.asList(arguments);
-        operands.forEach(operand -> Request.requireValid(name, evaluate(operand, all)));
+        operands.forEach(operand -> requireText(evaluate(operand, all)));
         List<@Nullable Object> data = new ArrayList<>();
         compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
         List<String> names = Stream.of(arguments)
@@ -105,6 +105,18 @@ final class RequestReader {
             users.forEach(index -> data.add(all.get(index))); // under WebFlux, the thread has no authentication
         }
         return Request.of(service, name, ObjectUtils.unwrapOptional(evaluate(key, all)), principal, data);
+    }
+
+    /** The identity of an object would give each repeat a new key. */
+    private void requireText(@Nullable Object operand) {
+        Request.requireValid(name, operand);
+        if (operand != null
+                && !operand.getClass().isArray() // SpEL joins its elements
+                && ClassUtils.getMethod(operand.getClass(), "toString").getDeclaringClass() == Object.class) {
+            throw new IllegalArgumentException(
+                    "The key of '%s' concatenates a %s, which has no toString(). Write the key as a list, such as {#tenant, #id}"
+                            .formatted(name, operand.getClass().getName()));
+        }
     }
 
     /** The usual cause of a failure is a missing value. Its message could quote another one. */

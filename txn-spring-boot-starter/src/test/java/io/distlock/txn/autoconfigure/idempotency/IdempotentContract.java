@@ -397,6 +397,24 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void operandWithoutItsOwnTextIsRejected() {
+        class OrderId {
+            final int value = 7;
+        }
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+
+            Throwable failure = catchThrowable(() -> {
+                shop.runWithJoinedPart(new OrderId());
+                shop.runWithJoinedPart(new OrderId());
+            });
+
+            assertThat(shop.runs()).isZero();
+            assertThat(failure).hasMessageContainingAll("OrderId", "toString()");
+        });
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
