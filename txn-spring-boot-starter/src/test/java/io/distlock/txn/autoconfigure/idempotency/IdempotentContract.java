@@ -415,6 +415,19 @@ abstract class IdempotentContract {
     }
 
     @Test
+    void maskedElementsAndConvertedFieldsCount() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.runWith("a", new Shop.Cards("1", List.of("1")));
+
+            assertThatThrownBy(() -> shop.runWith("a", new Shop.Cards("2", List.of("1"))))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+            assertThatThrownBy(() -> shop.runWith("a", new Shop.Cards("1", List.of("2"))))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+        });
+    }
+
+    @Test
     void invalidKeyAndOversizedResultCommitNothing() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);

@@ -18,6 +18,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.core.annotation.AuthenticationPrincipal;
 import org.springframework.transaction.annotation.Transactional;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.util.StdConverter;
 
 /** Idempotent methods that insert a row, and then run the action of the test. */
 class Shop {
@@ -31,6 +33,18 @@ class Shop {
     record Deposit(int amount) implements Command {}
 
     record Withdrawal(int amount) implements Command {}
+
+    record Cards(
+            @JsonSerialize(converter = Mask.class) String main,
+            @JsonSerialize(contentConverter = Mask.class) List<String> others) {}
+
+    static final class Mask extends StdConverter<String, String> {
+
+        @Override
+        public String convert(String value) {
+            return "****";
+        }
+    }
 
     interface Orders {
 

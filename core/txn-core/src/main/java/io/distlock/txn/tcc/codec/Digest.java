@@ -22,6 +22,7 @@ import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -98,6 +99,21 @@ public final class Digest {
                     .<Object>map(EntityReference::new)
                     .findFirst()
                     .orElse(super.findSerializer(config, annotated));
+        }
+
+        @Override
+        public @Nullable Object findContentSerializer(MapperConfig<?> config, Annotated annotated) {
+            return null;
+        }
+
+        @Override
+        public @Nullable Object findSerializationConverter(MapperConfig<?> config, Annotated annotated) {
+            return annotated instanceof AnnotatedClass ? super.findSerializationConverter(config, annotated) : null;
+        }
+
+        @Override
+        public @Nullable Object findSerializationContentConverter(MapperConfig<?> config, AnnotatedMember member) {
+            return null;
         }
 
         @Override
