@@ -2,6 +2,8 @@ package io.distlock.txn.tcc.codec;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,7 @@ public final class Digest {
             .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY)
                     .withGetterVisibility(Visibility.NONE)
                     .withIsGetterVisibility(Visibility.NONE))
+            .changeDefaultPropertyInclusion(any -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
             .annotationIntrospector(new WithoutPresentation())
             .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -69,7 +72,6 @@ public final class Digest {
     private static String canonical(JsonNode node) {
         if (node.isObject()) {
             return node.propertyStream()
-                    .filter(property -> !property.getValue().isNull())
                     .map(property -> JSON.writeValueAsString(property.getKey()) + ":" + canonical(property.getValue()))
                     .sorted()
                     .collect(Collectors.joining(",", "{", "}"));

@@ -105,6 +105,8 @@ class DigestTests {
                 new BigDecimal("0.10000000000000000002"),
                 Instant.ofEpochSecond(0, 1),
                 Instant.ofEpochSecond(0, 2),
+                Collections.singletonMap("phone", null),
+                Collections.singletonMap("email", null),
                 Optional.of(1),
                 Optional.of(2),
                 new Line("tea", Set.of()),
