@@ -398,9 +398,7 @@ abstract class IdempotentContract {
 
     @Test
     void operandWithoutItsOwnTextIsRejected() {
-        class OrderId {
-            final int value = 7;
-        }
+        class OrderId {}
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
 
