@@ -27,6 +27,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.stereotype.Service;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -47,6 +48,7 @@ import org.springframework.web.context.request.ServletRequestAttributes;
             "spring.datasource.hikari.connection-init-sql=CREATE TABLE IF NOT EXISTS payment (id UUID, account VARCHAR(50), amount INT)"
         })
 @AutoConfigureTestLocks
+@DirtiesContext // while it is open, its tracing adds to the log context of other tests
 class DuplicateRequestsTests {
 
     @LocalServerPort
