@@ -195,7 +195,11 @@ public final class OutcomeHistory implements TransactionListener {
     }
 
     private static String describe(Throwable cause) {
-        return URL.matcher(Printable.of(cause)).replaceAll("$1$2");
+        try {
+            return URL.matcher(Printable.of(cause)).replaceAll("$1$2");
+        } catch (RuntimeException | StackOverflowError e) { // getMessage() can print a lazy or cyclic entity
+            return cause.getClass().getName();
+        }
     }
 
     private static String describe(Heuristic heuristic) {

@@ -42,7 +42,7 @@ final class BusinessKey {
         try {
             Object key = ObjectUtils.unwrapOptional(expression.evaluate(Arrays.asList(arguments)));
             return Optional.ofNullable(key).map(ObjectUtils::nullSafeToString).filter(text -> !text.isEmpty());
-        } catch (RuntimeException e) {
+        } catch (Exception | StackOverflowError | LinkageError e) { // toString() of an entity can be cyclic
             if (!warned.getAndSet(true)) {
                 logger.warn("%s runs without a business key: %s. Use ?. in businessKey for values that can be null"
                         .formatted(DistributedTransactionConfigurationException.describe(method), OutsideText.of(e)));

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -31,10 +32,12 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,6 +162,28 @@ class RecentOutcomesTests {
     }
 
     @Test
+    void keyWithACyclicToStringDoesNotFailTheMethod(CapturedOutput output) {
+        runner.run(context -> {
+            context.getBean(Orders.class).update(cyclicEntity(), () -> work(context));
+
+            assertThat(stock.calls).containsExactly("prepare", "commit");
+            assertThat(output).containsOnlyOnce("runs without a business key");
+        });
+    }
+
+    @Test
+    void exceptionWithAFailingMessageIsListed() {
+        assertRollsBackAndIsListed(new LazyMessageException(() -> {
+            throw new IllegalStateException("No session");
+        }));
+    }
+
+    @Test
+    void exceptionWithACyclicMessageStillRollsBack() {
+        assertRollsBackAndIsListed(new LazyMessageException(cyclicEntity()::toString));
+    }
+
+    @Test
     void misspelledArgumentFailsAtStartup() {
         runner.withBean(Misspelled.class).run(context -> assertThat(context)
                 .getFailure()
@@ -272,6 +297,26 @@ class RecentOutcomesTests {
                 });
     }
 
+    private void assertRollsBackAndIsListed(RuntimeException failure) {
+        runner.run(context -> {
+            Throwable thrown = catchThrowable(() -> context.getBean(Orders.class).place(new Order("1"), () -> {
+                work(context);
+                throw failure;
+            }));
+
+            assertThat(stock.calls).containsExactly("rollback");
+            assertThat(thrown.getClass()).isEqualTo(failure.getClass());
+            assertThat(list(context, "LazyMessageException").recent()).hasSize(1);
+        });
+    }
+
+    /** As two entities whose generated {@code toString()} methods print each other. */
+    private static Object cyclicEntity() {
+        List<Object> order = new ArrayList<>();
+        order.add(List.of(order));
+        return order;
+    }
+
     private long count(String outcome) {
         return meters.get("distlock.transaction")
                 .tag("outcome", outcome)
@@ -302,6 +347,26 @@ class RecentOutcomesTests {
         @DistributedTransaction(name = "place", businessKey = "#order.id")
         void place(@Nullable Order order, Runnable work) {
             work.run();
+        }
+
+        @DistributedTransaction(businessKey = "#entity")
+        void update(Object entity, Runnable work) {
+            work.run();
+        }
+    }
+
+    @SuppressWarnings("serial")
+    static class LazyMessageException extends RuntimeException {
+
+        private final Supplier<String> message;
+
+        LazyMessageException(Supplier<String> message) {
+            this.message = message;
+        }
+
+        @Override
+        public String getMessage() {
+            return message.get();
         }
     }
 
