@@ -25,7 +25,7 @@ public final class OutcomeHistory implements TransactionListener {
     private static final int NAME_LENGTH_MAX = 128;
 
     /** The messages of HTTP clients quote URLs, whose user and query can contain credentials. */
-    private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
+    private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/?@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
 
     private final String service;
     private final InstantSource clock;

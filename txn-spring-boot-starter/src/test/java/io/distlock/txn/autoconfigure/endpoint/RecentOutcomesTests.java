@@ -184,6 +184,15 @@ class RecentOutcomesTests {
     }
 
     @Test
+    void queryWithAnAtSignIsRemovedFromAUrl() {
+        runner.run(context -> {
+            decline(context, "1", "GET [http://stock?user=me@shop.example&token=hidden] failed");
+
+            assertThat(list(context, "").recent().get(0).cause()).contains("[http://stock] failed");
+        });
+    }
+
+    @Test
     void misspelledArgumentFailsAtStartup() {
         runner.withBean(Misspelled.class).run(context -> assertThat(context)
                 .getFailure()
