@@ -22,10 +22,12 @@ final class RecentOutcomes {
         append(outcome.kind().isDoubtful() ? doubtful : rollbacks, outcome);
     }
 
-    /** Replaces the earlier outcome of a transaction. */
+    /** Replaces the earlier outcome of a transaction. A heuristic outcome is only replaced by one of the same handler or participant. */
     synchronized void replace(RecentOutcome outcome) {
         Predicate<Entry> isEarlier = entry -> entry.outcome().id().equals(outcome.id())
-                && entry.outcome().name().equals(outcome.name());
+                && entry.outcome().name().equals(outcome.name())
+                && (entry.outcome().kind() != RecentOutcome.Kind.MIXED
+                        || entry.outcome().failure().handler().equals(outcome.failure().handler()));
         rollbacks.removeIf(isEarlier);
         doubtful.removeIf(isEarlier);
         append(doubtful, outcome);

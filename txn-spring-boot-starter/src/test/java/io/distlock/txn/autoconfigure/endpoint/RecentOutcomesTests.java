@@ -11,16 +11,20 @@ import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.InDoubtFailure;
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
+import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
+import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -32,12 +36,14 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,6 +195,25 @@ class RecentOutcomesTests {
             decline(context, "1", "GET [http://stock?user=me@shop.example&token=hidden] failed");
 
             assertThat(list(context, "").recent().get(0).cause()).contains("[http://stock] failed");
+        });
+    }
+
+    @Test
+    void eachHeuristicBranchThatRecoveryFindsIsListedOnce() {
+        runner.run(context -> {
+            TransactionId id = context.getBean(TransactionCoordinator.class)
+                    .begin(TransactionOptions.of("other"))
+                    .id();
+            OutcomeHistory history = context.getBean(TransactionEngines.class).history();
+
+            Stream.of("stock", "account", "stock")
+                    .map(participant -> new BranchId(id, "1", participant))
+                    .map(branch -> new Heuristic(branch, HeuristicOutcome.HAZARD, "removed manually", Instant.EPOCH))
+                    .forEach(history::heuristicFound);
+
+            assertThat(history.newestFirst())
+                    .extracting(outcome -> outcome.failure().handler())
+                    .containsExactly("stock", "account");
         });
     }
 
