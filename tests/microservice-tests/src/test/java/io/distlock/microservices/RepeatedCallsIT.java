@@ -715,6 +715,20 @@ class RepeatedCallsIT {
     }
 
     @Test
+    void historyKeepsARefusalThatFollowsAHandledLookup() {
+        assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "a", () -> {
+                    var unused = catchThrowable(() -> call("stock", "account", "b", () -> {
+                        throw new ResponseStatusException(HttpStatus.NOT_FOUND, "No discount");
+                    }));
+                    throw new ResponseStatusException(HttpStatus.CONFLICT, "Sold out");
+                })))
+                .hasMessageContaining("409");
+
+        assertThat(latestOutcome("order").failure().cause())
+                .contains("then stock failed with ResponseStatusException: Sold out");
+    }
+
+    @Test
     void historyOmitsAnOrdinaryRollbackUnderJta() {
         List<RecentOutcome> before = history("account");
 

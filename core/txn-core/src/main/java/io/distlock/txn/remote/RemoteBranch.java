@@ -92,6 +92,11 @@ public final class RemoteBranch {
                 : transaction
                         .details()
                         .failedCall(transaction.rollbackCause())
+                        // The handler may have tolerated that call's error, and failed for its own reason.
+                        .map(call -> new Failure(
+                                call.service(),
+                                call.handler(),
+                                "%s; then %s failed with %s".formatted(call.cause(), context.audience(), cause)))
                         .or(() -> Optional.of(new Failure(
                                 context.audience(), transaction.options().name(), cause)));
         return transaction
