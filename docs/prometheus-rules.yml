@@ -82,12 +82,19 @@ groups:
             It can neither commit nor recover transactions. Restore the database or the servers of the log {{ $labels.log }}.
             Runbook: "A database is down".
 
-      # Business refusals count too. Set the share above your normal one.
+      # Business refusals count too. Set the share above your normal one. If another label separates your
+      # environments, add it to both sums.
       - alert: DistlockRollbackRateHigh
         expr: |
-          sum by (job, name) (increase(distlock_transaction_seconds_count{outcome="rolled-back"}[5m]))
-            / sum by (job, name) (increase(distlock_transaction_seconds_count[5m])) > 0.25
-          and sum by (job, name) (increase(distlock_transaction_seconds_count{outcome="rolled-back"}[5m])) >= 10
+          (
+            sum by (cluster, namespace, job, name) (
+              distlock_transaction_seconds_count{outcome="rolled-back"} unless distlock_transaction_seconds_count offset 5m
+              or increase(distlock_transaction_seconds_count{outcome="rolled-back"}[5m])
+            ) >= 10
+          ) / sum by (cluster, namespace, job, name) (
+            distlock_transaction_seconds_count unless distlock_transaction_seconds_count offset 5m
+            or increase(distlock_transaction_seconds_count[5m])
+          ) > 0.25
         labels:
           severity: warning
         annotations:

@@ -214,3 +214,31 @@ tests:
       - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
         eval_time: 12m
         exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 21m
+
+  - name: the rollbacks before the first scrape of their series count
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_seconds_count{job="order", instance="a", name="place", outcome="committed", error="none"}
+        values: 0+10x80
+      - series: distlock_transaction_seconds_count{job="order", instance="a", name="place", outcome="rolled-back", error="RemoteCallException"}
+        values: _x40 122x40
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 16m
+
+  - name: the commits of another environment do not hide rollbacks
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_seconds_count{namespace="eu", job="order", instance="a", name="place", outcome="committed"}
+        values: 0+100x40
+      - series: distlock_transaction_seconds_count{namespace="us", job="order", instance="b", name="place", outcome="rolled-back"}
+        values: 0+10x40
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="DistlockRollbackRateHigh", alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{namespace="us"}', value: 1}]

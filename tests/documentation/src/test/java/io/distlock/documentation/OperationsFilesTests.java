@@ -24,8 +24,8 @@ class OperationsFilesTests {
     private static final Pattern ALERT = Pattern.compile("(?m)^\\| `(Distlock\\w+)` \\| (.*)$");
     private static final Pattern METER = Pattern.compile("`(distlock\\.[a-z.]+)`");
 
-    /** Added by Prometheus to whatever it reads. */
-    private static final List<String> OF_PROMETHEUS = List.of("job", "instance");
+    /** Added by Prometheus to whatever it reads; the last two only in some installations. */
+    private static final List<String> OF_PROMETHEUS = List.of("job", "instance", "cluster", "namespace");
 
     private static List<Sample> samples = List.of();
 
