@@ -50,10 +50,13 @@ final class IdempotentAnnotation implements ProxiedAnnotation {
         return CLASSES.contain(beanType);
     }
 
+    /** Another operation has its own keys. Only an overload or an overriding method delegates the same request. */
     @Override
     public boolean isLost(Class<?> beanType, Method method, @Nullable Method caller) {
         return on(method, beanType).isPresent()
-                && (caller == null || !on(caller, caller.getDeclaringClass()).isPresent());
+                && (caller == null
+                        || !caller.getName().equals(method.getName())
+                        || !on(caller, caller.getDeclaringClass()).isPresent());
     }
 
     @Override

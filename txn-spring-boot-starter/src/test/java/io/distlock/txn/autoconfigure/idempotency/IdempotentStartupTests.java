@@ -87,6 +87,22 @@ class IdempotentStartupTests {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void selfInvocationFromAnotherIdempotentMethodWarns(CapturedOutput output) {
+        runner.withBean(Batch.class)
+                .run(context -> assertThat(output).containsPattern("WARN.*@Idempotent on .*Batch.run"));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void callOfTheOverriddenMethodDoesNotWarn(CapturedOutput output) {
+        runner.withBean(Overriding.class).run(context -> {
+            assertThat(context).hasNotFailed();
+            assertThat(output).doesNotContain("@Idempotent on");
+        });
+    }
+
+    @Test
     void mistakeInALazyBeanFailsStartup() {
         runner.withBean("lazy", NoTransaction.class, NoTransaction::new, bean -> bean.setLazyInit(true))
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("has no transaction"));
@@ -309,5 +325,27 @@ class IdempotentStartupTests {
 
         @Idempotent(key = "#id")
         public void run(String id) {}
+    }
+
+    @Transactional
+    static class Batch {
+
+        @Idempotent(key = "#batchId")
+        public void runAll(String batchId, List<String> ids) {
+            for (String id : ids) {
+                run(id);
+            }
+        }
+
+        @Idempotent(key = "#id")
+        public void run(String id) {}
+    }
+
+    static class Overriding extends Valid {
+
+        @Override
+        public UUID next(String id) {
+            return super.next(id.trim());
+        }
     }
 }
