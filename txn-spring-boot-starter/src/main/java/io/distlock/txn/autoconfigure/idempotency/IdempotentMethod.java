@@ -11,6 +11,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 
 /** Runs or replays the calls of one method, inside the method's transaction. Thread-safe. */
@@ -45,7 +46,7 @@ final class IdempotentMethod {
     Object invoke(MethodInvocation invocation) throws Throwable {
         TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
         int branches = orRollBack(status, rollbacks::before);
-        Claim claim = orRollBack(status, () -> claim(invocation));
+        Claim claim = orRollBack(status, () -> claim(invocation, status));
         if (claim.storedResult().isPresent()) {
             counter.count(name(), Result.REPLAYED);
             return results.read(claim.storedResult().get());
@@ -58,12 +59,18 @@ final class IdempotentMethod {
         return result;
     }
 
-    private Claim claim(MethodInvocation invocation) {
+    private Claim claim(MethodInvocation invocation, TransactionStatus status) {
         try {
             Request request = requests.read(invocation.getArguments());
             return new Claim(request, store.claim(request));
         } catch (InvalidIdempotencyKeyException | RequestInProgressException | IdempotencyKeyReusedException e) {
             counter.count(name(), Result.REJECTED);
+            if (e instanceof IdempotencyKeyReusedException && status.isRollbackOnly()) {
+                // The record may be that of a failed attempt in this transaction, so the client must be able to retry.
+                throw new UnexpectedRollbackException(
+                        "'%s' was called with a used key in a transaction that is marked as rollback-only. Retry in a new transaction"
+                                .formatted(name()));
+            }
             throw e;
         }
     }
