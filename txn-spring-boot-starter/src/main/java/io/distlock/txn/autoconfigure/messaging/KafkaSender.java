@@ -38,8 +38,12 @@ import org.springframework.kafka.core.ProducerFactory;
  */
 final class KafkaSender implements AutoCloseable {
 
-    /** Kafka's own texts suggest a missing topic or an expired record. A broker's response would be the cause of the timeout. */
+    /** Kafka's own text suggests a missing topic. A broker's response would be the cause of the timeout. */
     private static final String UNREACHABLE = "Kafka is probably down or unreachable: no broker has responded. ";
+
+    /** An expired record has no cause, even if a broker has responded to each attempt with a retriable error. */
+    private static final String EXPIRED =
+            "Kafka is probably down or unreachable, or the partition lacks a leader or enough in-sync replicas. ";
 
     static final String CLIENT_ID = "distlock-messages";
 
@@ -271,7 +275,7 @@ final class KafkaSender implements AutoCloseable {
                     } else if (!Thread.currentThread().equals(caller)) {
                         failed(
                                 failure instanceof TimeoutException && failure.getCause() == null
-                                        ? new TimeoutException(UNREACHABLE + failure.getMessage())
+                                        ? new TimeoutException(EXPIRED + failure.getMessage())
                                         : failure);
                     } else { // the producer has not taken the record
                         isRefused.set(true);

@@ -82,7 +82,8 @@ class KafkaSenderTests {
         assertThat(start(producer).result())
                 .failsWithin(TestTimeout.LIMIT)
                 .withThrowableThat()
-                .withMessageContainingAll("Kafka is probably down or unreachable", "Expiring 1 record(s)");
+                .withMessageContainingAll(
+                        "Kafka is probably down or unreachable", "in-sync replicas", "Expiring 1 record(s)");
     }
 
     @Test
