@@ -51,6 +51,7 @@ groups:
       # The initiator reports this, because a called service that is down reports nothing.
       - alert: DistlockCommitUnconfirmed
         expr: distlock_transaction_unconfirmed_age_seconds > 30
+        for: 15s # the age counts from the start of the transaction, so one failed attempt must not page
         labels:
           severity: critical
         annotations:

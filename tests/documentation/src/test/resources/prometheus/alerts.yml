@@ -166,10 +166,19 @@ tests:
       - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
         eval_time: 30s
       - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
-        eval_time: 1m
+        eval_time: 90s
         exp_samples: [{value: 1}]
       - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
         eval_time: 3m
+
+  - name: one failed attempt of a long transaction is no alert
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_unconfirmed_age_seconds{instance="a", log="jdbc"}
+        values: 0x3 45 0x4
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="DistlockCommitUnconfirmed", alertstate="firing"})
+        eval_time: 1m
 
   - name: a service is unreachable only if no instance reaches it
     interval: 15s
