@@ -27,7 +27,10 @@ final class RecentOutcomes {
         Predicate<Entry> isEarlier = entry -> entry.outcome().id().equals(outcome.id())
                 && entry.outcome().name().equals(outcome.name())
                 && (entry.outcome().kind() != RecentOutcome.Kind.MIXED
-                        || entry.outcome().failure().handler().equals(outcome.failure().handler()));
+                        || entry.outcome()
+                                .failure()
+                                .handler()
+                                .equals(outcome.failure().handler()));
         rollbacks.removeIf(isEarlier);
         doubtful.removeIf(isEarlier);
         append(doubtful, outcome);

@@ -333,10 +333,11 @@ class RecentOutcomesTests {
 
     private void assertRollsBackAndIsListed(RuntimeException failure) {
         runner.run(context -> {
-            Throwable thrown = catchThrowable(() -> context.getBean(Orders.class).place(new Order("1"), () -> {
-                work(context);
-                throw failure;
-            }));
+            Throwable thrown =
+                    catchThrowable(() -> context.getBean(Orders.class).place(new Order("1"), () -> {
+                        work(context);
+                        throw failure;
+                    }));
 
             assertThat(stock.calls).containsExactly("rollback");
             assertThat(thrown.getClass()).isEqualTo(failure.getClass());
