@@ -14,6 +14,8 @@
   <logger name="io.distlock.txn.autoconfigure.http.servlet.JettyThreadsWarning" level="WARN"/>
   <logger name="org.springframework.context" level="ERROR"/>
   <logger name="io.distlock.txn.autoconfigure.joined.WrapperCheck" level="WARN"/>
+  <logger name="io.distlock.txn.autoconfigure.idempotency.RequestStores" level="WARN"/>
+  <logger name="io.distlock.txn.autoconfigure.local.LocalTransactionBranch" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="console"/>
   </root>

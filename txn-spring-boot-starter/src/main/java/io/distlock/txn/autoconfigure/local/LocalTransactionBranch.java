@@ -57,6 +57,7 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     /** For each method that also has {@code @DistributedTransaction}, the status of that, which shares its manual rollback. */
     private final IdentityHashMap<TransactionStatus, TransactionStatus> sameMethod = new IdentityHashMap<>();
 
+    private final IdentityHashMap<TransactionStatus, Integer> branchesAtSavepoint = new IdentityHashMap<>();
     private final Set<TransactionStatus> apart = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable TransactionStatus real;
     private @Nullable TransactionStatus suspension;
@@ -105,6 +106,9 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                 join(definition);
                 TransactionStatus status = manager.delegate().getTransaction(definition);
                 taking.add(status);
+                if (status.hasSavepoint()) {
+                    branchesAtSavepoint.put(status, distributed.branchesWithWork());
+                }
                 AnnotatedMethod.sharing(definition).ifPresent(outer -> sameMethod.put(status, outer));
                 return status;
             }
@@ -118,6 +122,12 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
                 && own.isLocalRollbackOnly()
                 && !own.hasSavepoint()) {
             outer.setRollbackOnly();
+        }
+        Integer branchesBefore = branchesAtSavepoint.remove(status);
+        if (branchesBefore != null
+                && (!commit || status.isRollbackOnly())
+                && distributed.branchesWithWork() > branchesBefore) {
+            warnOfRemainingBranches(status);
         }
         if (taking.remove(status) && (!commit || status.isRollbackOnly()) && !status.hasSavepoint()) {
             distributed
@@ -135,6 +145,18 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
             apart.remove(status);
             HibernateSessions.disconnectIdle();
         }
+    }
+
+    private void warnOfRemainingBranches(TransactionStatus nested) {
+        manager.lenient()
+                .report(
+                        LogFactory.getLog(LocalTransactionBranch.class),
+                        ("The NESTED transaction '%s' rolls back, but the participants and services that it called can still commit with '%s'."
+                                        + " A retry then repeats their work, also with @Idempotent.")
+                                .formatted(
+                                        nested.getTransactionName(),
+                                        distributed.transaction().options().name()),
+                        "Let its exception end the distributed transaction, or call them after the NESTED method has returned.");
     }
 
     private void join(TransactionDefinition definition) {

@@ -17,6 +17,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * @param name of its bean
  * @param limit of how much of its work may be in distributed transactions at once
+ * @param lenient for problems that only warn, also in strict mode
  */
 record LocalTransactionManager(
         String name,
@@ -24,7 +25,8 @@ record LocalTransactionManager(
         DataSource dataSource,
         JoinedWorkLimit limit,
         Supplier<LockWaitLimit> lockWait,
-        StrictMode strict) {
+        StrictMode strict,
+        StrictMode lenient) {
 
     /** Begins a transaction of its own, which owns no synchronization. */
     TransactionStatus begin(TransactionDefinition definition) {

@@ -65,7 +65,13 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                     ProxyFactory proxy = new ProxyFactory(manager);
                     proxy.addAdvice(new LocalJoinInterceptor(
                             new LocalTransactionManager(
-                                    beanName, manager, dataSource, limits.of(dataSource), lockWait, strict),
+                                    beanName,
+                                    manager,
+                                    dataSource,
+                                    limits.of(dataSource),
+                                    lockWait,
+                                    strict,
+                                    new StrictMode(false)),
                             carriers));
                     return proxy.getProxy(manager.getClass().getClassLoader());
                 })

@@ -27,6 +27,7 @@ public final class ThreadTransaction {
     private final boolean isCoordinated;
     private final Map<Object, JoinedResource> joined = new LinkedHashMap<>();
     private @Nullable Scope scope;
+    private int messageBranches;
     private boolean ending;
     private boolean isPlainJta;
 
@@ -101,6 +102,17 @@ public final class ThreadTransaction {
     public boolean mayHaveWritten() {
         int branches = transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() : 1;
         return work().hasUncommittedWrites(branches > 0);
+    }
+
+    /** A branch for messages was opened. A local rollback withdraws the messages that it covers. */
+    public void messageBranchOpened() {
+        messageBranches++;
+        work().messageBranchOpened();
+    }
+
+    /** Counts the open and prepared branches other than those of messages. */
+    public int branchesWithWork() {
+        return transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() - messageBranches : 0;
     }
 
     /** Returns the work that the connection mode has attached. */

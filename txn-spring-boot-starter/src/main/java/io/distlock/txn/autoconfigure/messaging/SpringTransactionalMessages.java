@@ -64,7 +64,7 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         ConnectionWork work = ConnectionWork.current();
         if (!participant.hasBranchOf(distributed.get())) {
             var unused = participant.branchOf(distributed.get());
-            work.messageBranchOpened();
+            ThreadTransaction.current().ifPresent(ThreadTransaction::messageBranchOpened);
         }
         // Without local transactions, a synchronization would only make an incoming call wait for its outcome.
         return add(
