@@ -86,12 +86,28 @@ public final class RequestTable {
                         .formatted(request.name()));
     }
 
-    /** Stores the result in the transaction that has claimed the key. */
-    public void complete(Request request, String result) throws SQLException {
+    /** Whether InnoDB has rolled back the transaction that claimed the key, as after a deadlock, and has begun another one. */
+    public boolean hasLostClaim(Request request) throws SQLException {
+        if (!is("mysql")) {
+            return false;
+        }
+        try (PreparedStatement select =
+                connection.prepareStatement("SELECT 1 FROM distlock_txn_request WHERE id = ? AND result IS NULL")) {
+            select.setString(1, request.id());
+            try (ResultSet row = select.executeQuery()) {
+                return !row.next();
+            }
+        }
+    }
+
+    /** Stores the result in the transaction that has claimed the key. The retention starts again, because the call may have outlasted it. */
+    public void complete(Request request, String result, Duration retention) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE distlock_txn_request SET result = ? WHERE id = ? AND result IS NULL")) {
+                "UPDATE distlock_txn_request SET result = ?, expires_at = %s WHERE id = ? AND result IS NULL"
+                        .formatted(dialect.nowPlusMillis()))) {
             update.setString(1, result);
-            update.setString(2, request.id());
+            update.setLong(2, retention.toMillis());
+            update.setString(3, request.id());
             if (update.executeUpdate() == 0) {
                 throw new IllegalStateException(
                         "The transaction of '%s' was rolled back while the method ran, for example by a deadlock whose exception it caught"

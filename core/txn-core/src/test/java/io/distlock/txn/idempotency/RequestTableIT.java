@@ -38,7 +38,8 @@ class RequestTableIT {
                 assertThat(table.purge(10, LONG)).isOne();
                 assertThat(table.claim(request, EXPIRED, LONG)).isEmpty();
                 assertThat(table.claim(request, LONG, LONG)).isEmpty();
-                table.complete(request, "done");
+                assertThat(table.hasLostClaim(request)).isFalse();
+                table.complete(request, "done", LONG);
                 assertThat(table.claim(request, LONG, LONG)).contains("done");
             }
         }

@@ -2,6 +2,7 @@ package io.distlock.spring.jdbc;
 
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** What determines the database that a {@link DataSource} connects to. Ordered from the most to the least predictable. */
 public enum DataSourceKind {
@@ -31,6 +32,12 @@ public enum DataSourceKind {
         DataSourceInspection inspection = new DataSourceInspection();
         inspection.inspect(dataSource);
         return inspection.hasVisited(TransparentDataSource.class);
+    }
+
+    /** Whether the first statement of a transaction selects the target of a router, and not its start. Opens no connection. */
+    public static boolean routesLazily(DataSource dataSource) {
+        DataSourceInspection inspection = new DataSourceInspection();
+        return inspection.inspect(dataSource) == ROUTING && inspection.hasVisited(LazyConnectionDataSourceProxy.class);
     }
 
     /** Whether the data source is known to be able to connect to different databases. */

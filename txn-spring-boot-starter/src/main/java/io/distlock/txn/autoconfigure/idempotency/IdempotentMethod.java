@@ -52,7 +52,7 @@ final class IdempotentMethod {
             return results.read(claim.storedResult().get());
         }
         counter.count(name(), Result.EXECUTED);
-        Object result = invocation.proceed();
+        Object result = proceed(invocation, claim.request(), status);
         if (!status.isRollbackOnly()) {
             var unused = orRollBack(status, () -> complete(claim.request(), result, status, branches));
         }
@@ -70,6 +70,19 @@ final class IdempotentMethod {
                 throw new UnexpectedRollbackException(
                         "'%s' was called with a used key in a transaction that is marked as rollback-only. Retry in a new transaction"
                                 .formatted(name()));
+            }
+            throw e;
+        }
+    }
+
+    /** Rollback rules can let the work of a failed call commit. */
+    private @Nullable Object proceed(MethodInvocation invocation, Request request, TransactionStatus status)
+            throws Throwable {
+        try {
+            return invocation.proceed();
+        } catch (Exception e) {
+            if (!status.isRollbackOnly() && store.hasLostClaim(request)) {
+                status.setRollbackOnly();
             }
             throw e;
         }

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
@@ -42,9 +43,18 @@ final class RequestStore {
 
     void complete(Request request, String result) {
         var unused = inTransaction(table -> {
-            table.complete(request, result);
+            table.complete(request, result, properties.retention());
             return request;
         });
+    }
+
+    /** Whether the work of a failed call could commit without its record. True if the database cannot tell. */
+    boolean hasLostClaim(Request request) {
+        try {
+            return inTransaction(table -> table.hasLostClaim(request));
+        } catch (DataAccessException e) {
+            return true;
+        }
     }
 
     private <T> T inTransaction(Step<T> step) {

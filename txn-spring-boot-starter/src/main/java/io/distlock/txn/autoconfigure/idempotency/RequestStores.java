@@ -55,6 +55,11 @@ final class RequestStores implements AutoCloseable {
                         "@Idempotent methods use a routing DataSource, and expired requests are deleted only in its default database."
                                 + " If the methods write to others, define a DatabaseRouting bean that lists them.");
             }
+            if (DataSourceKind.routesLazily(dataSource)) {
+                logger.warn(
+                        "@Idempotent methods use a routing DataSource behind a LazyConnectionDataSourceProxy. The request is recorded"
+                                + " first, so all their work uses the route of the caller. If a method selects a route, select it before the call instead.");
+            }
             cleaner.add(dataSource, routing);
         }
         return store;
