@@ -82,7 +82,7 @@ public final class RequestTable {
             }
         }
         throw new RequestInProgressException(
-                "Another call of '%s' with this key is still running or in doubt. Retry with the same key"
+                "Another call of '%s' with this key is still running or in doubt, or has just ended. Retry with the same key"
                         .formatted(request.name()));
     }
 

@@ -31,7 +31,8 @@ final class StoredResults {
                         logger,
                         "A repeated call of '%s' gets another result, because %s is lost or changed in JSON."
                                 .formatted(name, part),
-                        "Declare its exact type, or make the field transient if callers do not need it."));
+                        "Declare its exact type, and remove Jackson annotations that shorten, mask or ignore it. Apply those to a response"
+                                + " class that the caller creates."));
     }
 
     @Nullable
@@ -42,6 +43,6 @@ final class StoredResults {
                         logger,
                         "A repeated call of '%s' gets an incomplete result, because its class no longer reads %s."
                                 .formatted(name, part),
-                        "Add @JsonAlias to a renamed field."));
+                        "If the field was renamed, add @JsonAlias. Otherwise, let Jackson deserialize it."));
     }
 }

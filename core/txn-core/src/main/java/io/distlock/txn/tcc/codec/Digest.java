@@ -31,7 +31,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Hashes the data of a value, with the same result in every process. The order of fields, maps and sets does not count, nor do fields that
- * are null. Getters are ignored, because they can compute another value each time. The digests are stored. Stateless.
+ * are null or the scale of a decimal. Getters are ignored, because they can compute another value each time. The digests are stored. Stateless.
  */
 public final class Digest {
 
@@ -75,6 +75,9 @@ public final class Digest {
                     .map(property -> JSON.writeValueAsString(property.getKey()) + ":" + canonical(property.getValue()))
                     .sorted()
                     .collect(Collectors.joining(",", "{", "}"));
+        }
+        if (node.isBigDecimal()) {
+            return node.decimalValue().stripTrailingZeros().toString();
         }
         return node.isArray()
                 ? node.valueStream().map(Digest::canonical).collect(Collectors.joining(",", "[", "]"))

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /**
  * Stores the result of an idempotent method in the format of {@link ArgumentCodec}, as ASCII. Its messages quote no values, so its exceptions
@@ -51,7 +52,7 @@ public final class ReplayCodec {
                             .formatted(name, lengthMax));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "The result of '%s' cannot be stored as JSON and restored (%s). Return a record or another plain data class"
+                    "The result of '%s' cannot be stored as JSON and restored (%s). Return a record or another plain data class. The application's Jackson modules do not apply, so name a custom serializer and deserializer in annotations"
                             .formatted(name, reason(e)));
         }
         encoded.changes().forEach(path -> changed.accept(describe(path)));
@@ -90,6 +91,10 @@ public final class ReplayCodec {
             return unusable == null
                     ? "a class is not usable with Jackson"
                     : "Jackson cannot write or create " + unusable.toCanonical();
+        }
+        if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
+            return "Jackson cannot read what it wrote for "
+                    + mismatch.getTargetType().getName();
         }
         return failure.getCause() == null ? failure.getClass().getSimpleName() : reason(failure.getCause());
     }

@@ -74,6 +74,13 @@ class DigestTests {
     }
 
     @Test
+    void scaleOfADecimalDoesNotCount() {
+        assertThat(Digest.of("amount", List.of(new BigDecimal("10.50"))))
+                .isEqualTo(Digest.of("amount", List.of(new BigDecimal("10.5"))))
+                .isNotEqualTo(Digest.of("amount", List.of(new BigDecimal("105"))));
+    }
+
+    @Test
     void orderOfSetsAndMapsDoesNotCount() {
         List<Integer> numbers = new ArrayList<>(IntStream.range(0, 10).boxed().toList());
         Random random = new Random(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,26 @@ class ReplayCodecTests {
 
     private final ReplayCodec codec = new ReplayCodec("place", Receipt.class, 1000);
     private final List<String> parts = new ArrayList<>();
+
+    @JsonFormat(shape = JsonFormat.Shape.OBJECT)
+    enum Tier {
+        GOLD;
+
+        public int getDiscount() {
+            return 10;
+        }
+    }
+
+    record Customer(Tier tier) {}
+
+    @Test
+    void resultThatCannotBeReadNamesTheType() {
+        ReplayCodec codec = new ReplayCodec("join", Customer.class, 1000);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(new Customer(Tier.GOLD), part -> {}))
+                .withMessageContaining(Tier.class.getName());
+    }
 
     @Test
     void changedValueIsReportedWithoutTheKeysOfMaps() {
