@@ -45,7 +45,12 @@ public record DatabaseLocation(String address, @Nullable String catalog, @Nullab
         // The MySQL drivers do not notice a USE statement.
         return platform(connection).equals("mysql")
                 ? new DatabaseLocation(address(connection), query(connection, "SELECT DATABASE()"), null)
-                : new DatabaseLocation(address(connection), connection.getCatalog(), connection.getSchema());
+                : inSchema(connection, connection.getSchema());
+    }
+
+    /** Returns the location of a connection whose current schema is known. Runs no query on PostgreSQL. */
+    public static DatabaseLocation inSchema(Connection connection, @Nullable String schema) throws SQLException {
+        return new DatabaseLocation(address(connection), connection.getCatalog(), schema);
     }
 
     /**

@@ -63,19 +63,16 @@ class RoundTripsIT {
     }
 
     @Test
-    void tccBranchAddsItsRowAndThreeChecks() throws Exception {
+    void tccBranchAddsOnlyTheWritesOfItsRow() throws Exception {
         assertThat(roundTripsOf("/tcc"))
                 .containsExactly(
                         "BEGIN INSERT", // the initiator's work
-                        "SELECT", // the current schema
                         "BEGIN INSERT", // the branch row
                         "INSERT", // try
-                        "SELECT",
                         "COMMIT",
                         "SELECT INSERT COMMIT", // the decision
                         "BEGIN UPDATE",
                         "INSERT", // confirm
-                        "SELECT",
                         "COMMIT");
     }
 

@@ -8,6 +8,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.InDoubtBranch;
+import io.distlock.txn.xa.ReportedMark;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -50,6 +51,9 @@ final class BranchRows {
     private static final String SELECT_TIME = "SELECT updated_at FROM distlock_txn_branch WHERE " + KEY_AND_STATE + "?";
     private static final String UPDATE =
             "UPDATE distlock_txn_branch SET state = ?, updated_at = %1$s WHERE " + KEY_AND_STATE + "?";
+    private static final String INSERT_AND_MARK =
+            INSERT + " RETURNING " + ReportedMark.EXPRESSION + ", current_schema()";
+    private static final String UPDATE_AND_MARK = UPDATE + " RETURNING " + ReportedMark.EXPRESSION;
     private static final String UPDATE_ARGUMENTS = "UPDATE distlock_txn_branch SET arguments = ? WHERE " + KEY;
     private static final String UPDATE_EXPECTED_ARGUMENTS =
             "UPDATE distlock_txn_branch SET arguments = ? WHERE " + KEY_AND_STATE + "? AND arguments = ?";
@@ -89,14 +93,32 @@ final class BranchRows {
     void insert(Connection connection, BranchId branch, BranchRow row, @Nullable Duration left)
             throws RowRaceException {
         try (PreparedStatement insert = prepare(connection, INSERT)) {
-            int next = setKey(insert, 1, branch);
-            insert.setString(next++, row.state().name());
-            insert.setString(next++, row.arguments());
-            insert.setObject(next, left == null ? null : left.toMillis(), Types.BIGINT);
+            setRow(insert, branch, row, left);
             insert.executeUpdate();
         } catch (SQLException e) {
             throw raceOrFailure(branch, e);
         }
+    }
+
+    /** As {@link #insert(Connection, BranchId, BranchRow, Duration)}, and sets the mark. Returns the current schema. */
+    @Nullable
+    String insert(ReportedMark mark, BranchId branch, BranchRow row, Duration left) throws RowRaceException {
+        try (PreparedStatement insert = prepare(mark.connection(), INSERT_AND_MARK)) {
+            setRow(insert, branch, row, left);
+            try (ResultSet returned = insert.executeQuery()) {
+                return returned.next() ? returned.getString(2) : null;
+            }
+        } catch (SQLException e) {
+            throw raceOrFailure(branch, e);
+        }
+    }
+
+    private static void setRow(PreparedStatement insert, BranchId branch, BranchRow row, @Nullable Duration left)
+            throws SQLException {
+        int next = setKey(insert, 1, branch);
+        insert.setString(next++, row.state().name());
+        insert.setString(next++, row.arguments());
+        insert.setObject(next, left == null ? null : left.toMillis(), Types.BIGINT);
     }
 
     /** A plain read, which can see the uncommitted change of a rival. */
@@ -196,14 +218,34 @@ final class BranchRows {
     /** Also waits for another transaction that has changed the row. */
     void move(Connection connection, BranchId branch, BranchState from, BranchState to) throws RowRaceException {
         try (PreparedStatement update = prepare(connection, UPDATE)) {
-            update.setString(1, to.name());
-            int next = setKey(update, 2, branch);
-            update.setString(next, from.name());
-            if (update.executeUpdate() == 0) {
-                throw new RowRaceException("Branch " + branch + " is no longer " + from);
+            setMove(update, branch, from, to);
+            requireMoved(update.executeUpdate() > 0, branch, from);
+        } catch (SQLException e) {
+            throw raceOrFailure(branch, e);
+        }
+    }
+
+    /** As {@link #move(Connection, BranchId, BranchState, BranchState)}, and sets the mark. */
+    void move(ReportedMark mark, BranchId branch, BranchState from, BranchState to) throws RowRaceException {
+        try (PreparedStatement update = prepare(mark.connection(), UPDATE_AND_MARK)) {
+            setMove(update, branch, from, to);
+            try (ResultSet returned = update.executeQuery()) {
+                requireMoved(returned.next(), branch, from);
             }
         } catch (SQLException e) {
             throw raceOrFailure(branch, e);
+        }
+    }
+
+    private static void setMove(PreparedStatement update, BranchId branch, BranchState from, BranchState to)
+            throws SQLException {
+        update.setString(1, to.name());
+        update.setString(setKey(update, 2, branch), from.name());
+    }
+
+    private static void requireMoved(boolean hasMoved, BranchId branch, BranchState from) throws RowRaceException {
+        if (!hasMoved) {
+            throw new RowRaceException("Branch " + branch + " is no longer " + from);
         }
     }
 

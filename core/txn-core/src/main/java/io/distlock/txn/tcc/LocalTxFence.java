@@ -3,7 +3,6 @@ package io.distlock.txn.tcc;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -15,12 +14,14 @@ final class LocalTxFence implements BranchFence {
 
     private final RowSteps steps;
     private final BranchRows rows;
+    private final FencedTransactions fenced;
     private final TriedHere tried;
 
     LocalTxFence(RowSteps steps, TriedHere tried) {
         this.tried = tried;
         this.steps = steps;
         this.rows = steps.rows();
+        this.fenced = new FencedTransactions(steps.transactions(), rows);
     }
 
     @Override
@@ -30,12 +31,10 @@ final class LocalTxFence implements BranchFence {
         // the deadline in the row must not come before the one of the transaction, so this is measured first
         Duration atFirst = attempt.left().get();
         try {
-            return steps.once(connection -> {
-                rows.insert(connection, branch, new BranchRow(BranchState.TRIED, arguments), atFirst);
+            return fenced.attempt(branch, arguments, atFirst, (connection, check) -> {
                 attempt.guard().check(connection);
                 Returned result = work.call();
-                // Only the try writes TRIED, so the row itself shows that this is still the same transaction.
-                requireStill(BranchState.TRIED, connection, branch);
+                check.run();
                 if (!result.arguments().equals(arguments)) {
                     rows.replaceArguments(connection, branch, result.arguments());
                 }
@@ -114,31 +113,8 @@ final class LocalTxFence implements BranchFence {
 
     private void end(Connection connection, BranchId branch, BranchRow row, BranchState state, Ending method)
             throws Exception {
-        rows.move(connection, branch, row.state(), state);
-        if (!Isolation.isMySql(connection)) {
-            method.run(row.arguments());
-            requireStill(state, connection, branch);
-            return;
-        }
-        // InnoDB silently begins a new transaction after a deadlock, which undoes our update, and after DDL, which
-        // commits it. The work may commit only if our update survived. A rival writes the same state, but its own time.
-        Optional<Instant> written = rows.enteredAt(connection, branch, state);
+        FencedTransactions.Check check = fenced.move(connection, branch, row.state(), state);
         method.run(row.arguments());
-        if (written.isEmpty() || !written.equals(rows.enteredAt(connection, branch, state))) {
-            throw new LocalTransactionException(
-                    "The local transaction of branch %s ended before its method returned".formatted(branch),
-                    new RowRaceException("The update to " + state + " was rolled back, for example by a deadlock"));
-        }
-    }
-
-    /**
-     * A method can roll back under our feet: by a call, or by swallowing an error, after which PostgreSQL answers COMMIT with a rollback
-     * and its driver does not tell. Then this finds no row, or no transaction that answers.
-     */
-    private void requireStill(BranchState state, Connection connection, BranchId branch) {
-        if (rows.find(connection, branch).filter(row -> row.state() == state).isEmpty()) {
-            throw new IllegalStateException("The method that made branch %s %s has ended the local transaction itself"
-                    .formatted(branch, state));
-        }
+        check.run();
     }
 }

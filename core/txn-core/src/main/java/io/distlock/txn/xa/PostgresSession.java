@@ -57,6 +57,11 @@ final class PostgresSession {
         return driver.getTransactionState() == TransactionState.FAILED;
     }
 
+    /** Whether this is the value that the server has last reported for a setting. */
+    boolean hasReported(String setting, String value) {
+        return value.equals(driver.getParameterStatus(setting));
+    }
+
     /** The start time of the current transaction, independent of the session's time zone. Begins one if there is none. */
     String transactionStart() throws SQLException {
         try (Statement statement = driver.createStatement();

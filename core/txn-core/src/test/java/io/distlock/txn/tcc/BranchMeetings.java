@@ -220,6 +220,39 @@ abstract class BranchMeetings {
     }
 
     @Test
+    void tryThatContinuesAfterItsOwnRollbackIsNotPrepared() throws Exception {
+        afterNextStep = this::restartTransaction;
+
+        assertThatThrownBy(this::attempt).isInstanceOf(IllegalStateException.class);
+
+        assertThat(steps()).isEmpty();
+        assertThat(database.stateOf(branch)).isEmpty();
+    }
+
+    @Test
+    void confirmThatContinuesAfterItsOwnRollbackIsRepeated() throws Exception {
+        attempt();
+        afterNextStep = this::restartTransaction;
+
+        assertThatThrownBy(this::commit).isInstanceOfAny(LocalTransactionException.class, IllegalStateException.class);
+        commit();
+
+        assertThat(steps()).containsExactly("try", "confirm");
+    }
+
+    @Test
+    void tryThatSwallowsAnErrorAfterASavepointIsNotPrepared() throws Exception {
+        afterNextStep = () -> {
+            assertThatCode(() -> transactions.connection().setSavepoint()).doesNotThrowAnyException();
+            swallowError();
+        };
+
+        assertThatThrownBy(this::attempt).isInstanceOfAny(LocalTransactionException.class, IllegalStateException.class);
+
+        assertThat(database.stateOf(branch)).isEmpty();
+    }
+
+    @Test
     void confirmWhoseConnectionDiesIsRepeatedAndTakesEffectOnce() throws Exception {
         attempt();
         killAt = "confirm";
@@ -440,6 +473,14 @@ abstract class BranchMeetings {
         } else {
             assertThatCode(() -> execute(connection, "ROLLBACK")).doesNotThrowAnyException();
         }
+    }
+
+    private void restartTransaction() {
+        assertThatCode(() -> {
+                    transactions.connection().rollback();
+                    execute(transactions.connection(), "SELECT 1");
+                })
+                .doesNotThrowAnyException();
     }
 
     private static void execute(Connection connection, String sql) throws SQLException {

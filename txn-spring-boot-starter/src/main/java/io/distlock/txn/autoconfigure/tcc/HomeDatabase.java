@@ -74,9 +74,8 @@ final class HomeDatabase {
     }
 
     /** Rejects a connection that uses another branch table. Requires {@link #locate}. */
-    void require(Connection connection) throws SQLException {
+    void require(Connection connection, DatabaseLocation current) throws SQLException {
         Locations expected = Objects.requireNonNull(home.get());
-        DatabaseLocation current = DatabaseLocation.of(connection);
         if (current.equals(expected.current())) {
             return;
         }

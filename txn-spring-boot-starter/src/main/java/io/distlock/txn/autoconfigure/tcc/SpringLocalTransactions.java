@@ -1,9 +1,10 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.tcc.LocalTransactionException;
-import io.distlock.txn.tcc.LocalTransactions;
+import io.distlock.txn.tcc.VerifiedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -19,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Local transactions of a manager of the application. Each is one of its own, apart from the distributed transaction around it, and
  * methods that are transactional with the same manager take part in it. Thread-safe.
  */
-final class SpringLocalTransactions implements LocalTransactions {
+final class SpringLocalTransactions implements VerifiedTransactions {
 
     private final String name;
     private final PlatformTransactionManager manager;
@@ -41,15 +42,33 @@ final class SpringLocalTransactions implements LocalTransactions {
 
     @Override
     public <T extends @Nullable Object> T inTransaction(LocalWork<T> work) throws Exception {
-        HomeDatabase required = home;
-        if (required == null) {
+        if (home == null) {
             return execute(work);
         }
-        required.locate();
-        return execute(connection -> {
-            required.require(connection);
+        return inUnverifiedTransaction(connection -> {
+            verify(connection, DatabaseLocation.of(connection));
             return work.run(connection);
         });
+    }
+
+    @Override
+    public boolean hasFixedDatabase() {
+        return home != null;
+    }
+
+    @Override
+    public <T extends @Nullable Object> T inUnverifiedTransaction(LocalWork<T> work) throws Exception {
+        if (home != null) {
+            home.locate();
+        }
+        return execute(work);
+    }
+
+    @Override
+    public void verify(Connection connection, DatabaseLocation current) throws SQLException {
+        if (home != null) {
+            home.require(connection, current);
+        }
     }
 
     @Override
