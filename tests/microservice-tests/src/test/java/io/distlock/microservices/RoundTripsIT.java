@@ -2,6 +2,9 @@ package io.distlock.microservices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.autoconfigure.messaging.RecordingBroker;
+import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.TransactionalMessages;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
@@ -47,6 +50,8 @@ class RoundTripsIT {
                 ServiceMode.JOINED.configuration(),
                 target,
                 "spring.datasource.url=" + cluster.url(service) + RecordingSockets.URL_PARAMETERS,
+                "distlock.txn.messages.enabled=true",
+                "distlock.txn.messages.ordered=true",
                 "distlock.txn.recovery.interval=1h");
     }
 
@@ -76,17 +81,37 @@ class RoundTripsIT {
                         "COMMIT");
     }
 
-    /** The first transaction also opens connections and identifies the databases. */
+    @Test
+    void messageOfTheInitiatorAddsOneStatement() throws Exception {
+        Runnable send = () -> order.getBean(TransactionalMessages.class).send(KafkaMessage.of("orders", "placed"));
+
+        assertThat(roundTripsOf("/xa", send))
+                .containsExactly(
+                        "BEGIN INSERT",
+                        "BEGIN SHOW SET",
+                        "INSERT",
+                        "PREPARE",
+                        "INSERT", // the message
+                        "SELECT INSERT COMMIT",
+                        "COMMIT");
+    }
+
     private static List<String> roundTripsOf(String path) throws Exception {
-        transact(path);
+        return roundTripsOf(path, () -> {});
+    }
+
+    /** The first transaction also opens connections and identifies the databases. */
+    private static List<String> roundTripsOf(String path, Runnable more) throws Exception {
+        transact(path, more);
         RecordingSockets.REQUESTS.clear();
-        transact(path);
+        transact(path, more);
         return List.copyOf(RecordingSockets.REQUESTS);
     }
 
-    private static void transact(String path) throws Exception {
+    private static void transact(String path, Runnable more) throws Exception {
         Cluster.inTransaction(order, () -> {
             order.getBean(Entries.class).write();
+            more.run();
             order.getBean(RestClient.Builder.class)
                     .build()
                     .post()
@@ -97,7 +122,7 @@ class RoundTripsIT {
     }
 
     @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
-    @Import({Entries.class, Reservations.class})
+    @Import({Entries.class, Reservations.class, RecordingBroker.class})
     static class Application {}
 
     @RestController

@@ -3,6 +3,7 @@ package io.distlock.txn.engine;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.spi.LocalBranch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,6 +37,11 @@ public interface AdoptingTransaction extends Transaction {
 
     /** Counts the branches that are open or prepared, apart from a local transaction. */
     int pendingBranches();
+
+    /** The local transaction, whose commit decides the outcome. Only the coordinator can have one. */
+    default Optional<LocalBranch> localBranch() {
+        return Optional.empty();
+    }
 
     /** The outcome, once all branches have ended except those that {@linkplain #enlistCall roll back in the background}. */
     Optional<Outcome> settledOutcome();

@@ -318,6 +318,13 @@ final class EngineTransaction implements AdoptingTransaction {
         return protocol;
     }
 
+    @Override
+    public Optional<LocalBranch> localBranch() {
+        synchronized (protocol) {
+            return Optional.ofNullable(local);
+        }
+    }
+
     /** The local transaction that has been enlisted. */
     LocalBranch local() {
         synchronized (protocol) {

@@ -4,6 +4,9 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.tcc.OutboxParticipant.Attachment;
 import io.distlock.txn.tcc.OutboxParticipant.Content;
+import io.distlock.txn.tcc.OutboxTable;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,9 +14,10 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The messages of one call in a distributed transaction, in memory until its vote or {@link #write}. Thread-safe. */
+/** The messages of one call in a distributed transaction, in memory until its vote, {@link #write} or {@link #moveTo}. Thread-safe. */
 public final class MessageBranch {
 
     private final Transaction transaction;
@@ -76,6 +80,38 @@ public final class MessageBranch {
                     new IllegalStateException("The messages of branch %s cannot be stored".formatted(branch), e);
             transaction.setRollbackOnly(failure);
             throw failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Writes the messages in the local transaction whose commit decides the outcome, as a plain transaction does. This branch is then empty
+     * and closed. Does nothing after {@link #write}. Blocks.
+     *
+     * <p>A prepared branch would not do. Its rows stay invisible while other branches release their locks, so later messages could
+     * overtake them.
+     *
+     * @param qualifier returns the name by which the connection reaches a table
+     * @return starts the delivery, after the commit
+     */
+    public Optional<Runnable> moveTo(Connection connection, UnaryOperator<String> qualifier) throws SQLException {
+        lock.lock();
+        try {
+            if (isStored || isClosed || buffer.isEmpty()) {
+                return Optional.empty();
+            }
+            isClosed = true;
+            if (tables.isOrdered()) {
+                Set<Long> lanes = tables.messages()
+                        .insert(connection, qualifier.apply(MessageTable.NAME), branch, buffer.drain(), false);
+                return Optional.of(() -> participant.relay().committed(lanes));
+            }
+            String text = releasedContent().text();
+            tables.branches().insert(connection, qualifier.apply(OutboxTable.NAME), branch, text);
+            return Optional.of(() -> participant
+                    .relay()
+                    .committed(branch, MessageLines.head(text).lane(), text.length()));
         } finally {
             lock.unlock();
         }

@@ -70,6 +70,10 @@ public final class MessageParticipant extends OutboxParticipant implements Pendi
         return enlisted;
     }
 
+    MessageRelay relay() {
+        return relay;
+    }
+
     void storeEarly(BranchId branch, Content content) throws Exception {
         store(branch, content);
     }

@@ -4,9 +4,9 @@ import io.distlock.txn.log.jdbc.CommitRefusedException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
-import io.distlock.txn.spi.LocalBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The local transaction of a database in which the log is: it needs no prepare, since the decision is written in it. Confined to the
  * thread that ends the transaction.
  */
-public final class RidingBranch implements LocalBranch {
+public final class RidingBranch implements JdbcLocalBranch {
 
     private static final Logger log = LoggerFactory.getLogger(RidingBranch.class);
 
@@ -36,6 +36,16 @@ public final class RidingBranch implements LocalBranch {
     @Override
     public boolean canCarryDecisionsOf(DecisionLog other) {
         return other == decisions;
+    }
+
+    @Override
+    public void writeIfIn(DataSource dataSource, Write write) throws SQLException {
+        if (decisions.livesIn(dataSource)
+                && !enlisted.isBack()
+                && !enlisted.work().isAborted()) {
+            enlisted.work().requireOpen(); // the write would hide that the application has ended the transaction
+            write.run(enlisted.connection());
+        }
     }
 
     @Override

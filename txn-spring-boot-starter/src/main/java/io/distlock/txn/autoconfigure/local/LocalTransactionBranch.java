@@ -12,8 +12,9 @@ import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.UnboundEntityManagers;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
-import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.EnlistingDataSource;
+import io.distlock.txn.xa.JdbcLocalBranch;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,6 +30,7 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
@@ -43,7 +45,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * transaction; whatever the application begins and commits in between takes part in it. It becomes a branch with the first work that may
  * write. Confined to a thread.
  */
-final class LocalTransactionBranch implements JoinedResource, LocalBranch {
+final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     private static final Logger log = LoggerFactory.getLogger(LocalTransactionBranch.class);
 
@@ -389,6 +391,18 @@ final class LocalTransactionBranch implements JoinedResource, LocalBranch {
     @Override
     public boolean canCarryDecisionsOf(DecisionLog decisions) {
         return carrier(decisions).isPresent();
+    }
+
+    @Override
+    public void writeIfIn(DataSource dataSource, Write write) throws SQLException {
+        if (dataSource.equals(manager.dataSource())) {
+            Connection connection = DataSourceUtils.getConnection(dataSource);
+            try {
+                write.run(connection);
+            } finally {
+                DataSourceUtils.releaseConnection(connection, dataSource);
+            }
+        }
     }
 
     @Override

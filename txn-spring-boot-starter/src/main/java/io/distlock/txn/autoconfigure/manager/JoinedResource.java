@@ -26,6 +26,12 @@ public interface JoinedResource {
     /** The transaction is about to end on this thread, one way or the other. */
     void ending();
 
+    /** Follows {@link #ending} if the transaction can still commit. The application's work is complete, and holds all its locks. */
+    default void beforeVotes() {}
+
+    /** It has committed; {@link #ended} follows. */
+    default void committed() {}
+
     /** Its outcome is known, or the thread has waited for long enough. */
     default void ended() {}
 

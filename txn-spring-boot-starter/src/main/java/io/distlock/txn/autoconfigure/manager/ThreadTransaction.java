@@ -180,7 +180,13 @@ public final class ThreadTransaction {
         }
         ending = true;
         joined().forEach(JoinedResource::ending);
+        if (commit && transaction.rollbackCause().isEmpty()) {
+            joined().forEach(JoinedResource::beforeVotes);
+        }
         Outcome outcome = commit ? transaction.commit() : transaction.rollback();
+        if (outcome instanceof Outcome.Committed) {
+            joined().forEach(JoinedResource::committed);
+        }
         joined().forEach(JoinedResource::ended);
         return outcome;
     }

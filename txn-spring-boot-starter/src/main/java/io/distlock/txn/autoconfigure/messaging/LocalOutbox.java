@@ -46,6 +46,10 @@ final class LocalOutbox {
                         + " @EventListener: the message waits for the commit by itself");
     }
 
+    MessageDatabase database() {
+        return database;
+    }
+
     String add(Function<String, StoredMessage> serializer) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException(
@@ -67,7 +71,7 @@ final class LocalOutbox {
         }
     }
 
-    private static DataAccessResourceFailureException notStored(SQLException e) {
+    static DataAccessResourceFailureException notStored(SQLException e) {
         return new DataAccessResourceFailureException("The message cannot be stored: " + e.getMessage(), e);
     }
 

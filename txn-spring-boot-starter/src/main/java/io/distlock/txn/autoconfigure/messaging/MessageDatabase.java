@@ -98,6 +98,11 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
+    /** The bean whose database this is. */
+    DataSource application() {
+        return application;
+    }
+
     String name() {
         return name;
     }

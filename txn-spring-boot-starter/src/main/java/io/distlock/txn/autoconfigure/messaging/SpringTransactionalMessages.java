@@ -4,7 +4,6 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
-import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.tcc.RunningTry;
 import io.distlock.txn.messaging.MessageBranch;
@@ -55,7 +54,9 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             return id;
         }
         Optional<Transaction> distributed = coordinator.get().current();
-        if (distributed.isEmpty() || isBypassed()) {
+        Optional<ThreadTransaction> thread = ThreadTransaction.current();
+        if (distributed.isEmpty()
+                || thread.filter(ThreadTransaction::isBypassed).isPresent()) {
             return local.add(stored);
         }
         if (ThreadTransaction.isEnding(distributed.get())) {
@@ -66,11 +67,20 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             var unused = participant.branchOf(distributed.get());
             ThreadTransaction.current().ifPresent(ThreadTransaction::messageBranchOpened);
         }
+        thread.filter(bound -> bound.isCoordinated() && bound.transaction().equals(distributed.get()))
+                .ifPresent(this::storeWithDecision);
         // Without local transactions, a synchronization would only make an incoming call wait for its outcome.
         return add(
                 distributed.get(),
                 stored,
                 !(distributed.get() instanceof IncomingCall) || work.runsLocalTransactions());
+    }
+
+    private void storeWithDecision(ThreadTransaction thread) {
+        var unused = thread.joined(
+                participant,
+                () -> new MessagesWithDecision(
+                        thread.transaction(), participant.branchOf(thread.transaction()), local.database()));
     }
 
     private String add(Transaction transaction, Function<String, StoredMessage> stored, boolean canRollBackInPart) {
@@ -80,11 +90,5 @@ final class SpringTransactionalMessages implements TransactionalMessages {
             MessageWithdrawal.register(branch, branch::withdraw, id);
         }
         return id;
-    }
-
-    private static boolean isBypassed() {
-        return ThreadTransaction.current().stream()
-                .flatMap(transaction -> transaction.joined().stream())
-                .anyMatch(JoinedResource::isBypassed);
     }
 }

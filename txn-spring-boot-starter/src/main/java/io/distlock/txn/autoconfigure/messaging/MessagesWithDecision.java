@@ -1,0 +1,67 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.manager.JoinedResource;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.messaging.MessageBranch;
+import io.distlock.txn.xa.JdbcLocalBranch;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Stores the initiator's messages in the local transaction that records the decision, if that uses their data source. Otherwise, they
+ * remain a branch with two transactions of its own. Confined to the thread of the distributed transaction.
+ */
+final class MessagesWithDecision implements JoinedResource {
+
+    private final Transaction transaction;
+    private final MessageBranch messages;
+    private final MessageDatabase database;
+    private Optional<Runnable> delivery = Optional.empty();
+
+    MessagesWithDecision(Transaction transaction, MessageBranch messages, MessageDatabase database) {
+        this.transaction = transaction;
+        this.messages = messages;
+        this.database = database;
+    }
+
+    @Override
+    public void beforeVotes() {
+        if (transaction instanceof AdoptingTransaction adopting
+                && adopting.localBranch().orElse(null) instanceof JdbcLocalBranch local) {
+            try {
+                local.writeIfIn(database.application(), this::write);
+            } catch (SQLException e) {
+                transaction.setRollbackOnly(LocalOutbox.notStored(e));
+            } catch (RuntimeException e) {
+                transaction.setRollbackOnly(e);
+            }
+        }
+    }
+
+    @Override
+    public void committed() {
+        delivery.ifPresent(Runnable::run);
+    }
+
+    @Override
+    public void suspend() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void ending() {}
+
+    private void write(Connection connection) throws SQLException {
+        Optional<UnaryOperator<String>> names = database.namesOn(connection);
+        if (names.isPresent()) {
+            delivery = messages.moveTo(connection, names.get());
+        }
+    }
+}
