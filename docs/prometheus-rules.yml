@@ -45,7 +45,7 @@ groups:
         annotations:
           summary: 'A branch has been in doubt for at least {{ $value | humanizeDuration }}'
           description: >-
-            Its resources on {{ $labels.instance }} remain locked. GET /actuator/transactions names the participant or
+            Its resources on {{ $labels.instance }} are locked, or were within the last five minutes. GET /actuator/transactions names the participant or
             service that it waits for. Restore that component; recovery then completes the branch.
 
       # The initiator reports this, because a called service that is down reports nothing.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.lock.DistributedLock;
+import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
 import io.distlock.txn.engine.Failure;
@@ -113,6 +114,7 @@ class RepeatedCallsIT {
                     "spring.datasource.url=" + cluster.url("shop"),
                     "distlock.txn.log.scope=shared",
                     "distlock.txn.lock-wait=10s",
+                    "logging.level.io.distlock.txn.autoconfigure.incoming.IncomingTransaction=info",
                     "distlock.fencing.jdbc.enabled=" + !name.equals("account"),
                     "distlock.txn.xa.enabled=" + name.equals("account")));
             if (name.equals(LENIENT)) {
@@ -712,6 +714,31 @@ class RepeatedCallsIT {
                 .hasMessage("Over the limit");
 
         assertThat(latestOutcome("order").failure().service()).isEqualTo("order");
+    }
+
+    @Test
+    void serviceLogsAnExceptionThatItsCallerOnlySeesAsAClass(CapturedOutput output) {
+        assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "a", () -> {
+                    throw new IllegalStateException("No price list");
+                })))
+                .hasMessageContaining("500");
+
+        assertThat(output).containsPattern("failed without changes in branch .*No price list");
+    }
+
+    @Test
+    void serviceLogsAnExceptionThatFollowsTheCauseOfItsVote(CapturedOutput output) {
+        assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "a", () -> {
+                    SERVICES.get("stock")
+                            .getBean(TransactionCoordinator.class)
+                            .current()
+                            .orElseThrow()
+                            .setRollbackOnly(new IllegalStateException("Too late"));
+                    throw new IllegalStateException("No connection");
+                })))
+                .hasMessageContaining("500");
+
+        assertThat(output).containsPattern("votes to roll back .*Too late.*the handler threw .*No connection");
     }
 
     @Test

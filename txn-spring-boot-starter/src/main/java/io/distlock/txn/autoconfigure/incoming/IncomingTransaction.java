@@ -84,7 +84,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
-        rollbackCause().ifPresent(this::logRollback);
+        rollbackCause().ifPresentOrElse(this::logRollback, this::logServerError);
         Stream.concat(failure.stream(), rollbackCause().stream()).forEach(cause -> Rejections.record(this, cause));
         return new IncomingBranches.Done(vote, branch.writesHeader(causeForCallers()), failure);
     }
@@ -100,9 +100,25 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     /** An error response is often an ordinary business result. A successful one hides the rollback. */
     private void logRollback(Throwable cause) {
+        // The caller's timeout can come first, and would hide what the handler was waiting for.
+        Optional<Throwable> thrown = details().exception().filter(exception -> !exception.equals(cause));
         log.atLevel(responseStatus < REDIRECTION ? Level.WARN : Level.INFO)
-                .log(() -> "%s votes to roll back branch %s: %s"
-                        .formatted(OutsideText.of(request.description()), branch(), Printable.of(cause)));
+                .log(() -> "%s votes to roll back branch %s: %s%s"
+                        .formatted(
+                                OutsideText.of(request.description()),
+                                branch(),
+                                Printable.of(cause),
+                                thrown.map(exception -> "; the handler threw " + Printable.of(exception))
+                                        .orElse("")));
+    }
+
+    /** Callers see only the class of an unexpected exception, and the server logs it without the transaction's ID. */
+    private void logServerError() {
+        details()
+                .exception()
+                .filter(any -> responseStatus >= SERVER_ERROR)
+                .ifPresent(exception -> log.atInfo().log(() -> "%s failed without changes in branch %s: %s"
+                        .formatted(OutsideText.of(request.description()), branch(), Printable.of(exception))));
     }
 
     /** Whether a failed call votes no. One that wrote nothing votes read-only, unless its status hides the failure. */
