@@ -35,9 +35,9 @@ public final class ReportedMark {
                 : Optional.empty();
     }
 
-    /** Returns the driver's connection, because filters such as Druid's reject {@code set_config}. */
+    /** Returns the application's connection and not the driver's, because a wrapper can rewrite or route statements. */
     public Connection connection() {
-        return session.connection();
+        return pooled;
     }
 
     /** Whether the marked transaction is still open and can commit. Sends nothing. */
@@ -47,9 +47,9 @@ public final class ReportedMark {
 
     /** A wrapper can replace its connection after a failover. */
     private boolean isSameSession() throws SQLException {
-        return !connection().isClosed()
+        return !session.connection().isClosed()
                 && PostgresSession.of(pooled)
-                        .filter(current -> current.connection().equals(connection()))
+                        .filter(current -> current.connection().equals(session.connection()))
                         .isPresent();
     }
 }
