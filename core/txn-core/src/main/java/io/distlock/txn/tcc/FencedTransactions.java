@@ -23,6 +23,9 @@ final class FencedTransactions {
     /** The SQL states of a missing table or privilege, and of a replica. */
     private static final Pattern WRONG_DATABASE = Pattern.compile("42...|25006");
 
+    /** The SQL states of a missing privilege or function, and of an unsupported RETURNING clause. */
+    private static final Pattern MARK_REJECTED = Pattern.compile("42501|42883|0A000");
+
     /** To be run after the method. Throws unless the transaction still has the row's write. */
     @FunctionalInterface
     interface Check {
@@ -43,6 +46,9 @@ final class FencedTransactions {
     /** Null unless a connection can lead to a wrong database. */
     private final @Nullable VerifiedTransactions verified;
 
+    /** Set once the database has rejected a write with the mark. The check is then a query. */
+    private volatile boolean isMarkRejected;
+
     FencedTransactions(LocalTransactions transactions, BranchRows rows) {
         this.transactions = transactions;
         this.rows = rows;
@@ -58,17 +64,11 @@ final class FencedTransactions {
         BranchRow row = new BranchRow(BranchState.TRIED, arguments);
         LocalTransactions.LocalWork<T> fenced =
                 connection -> work.run(connection, insert(connection, branch, row, left));
-        if (verified == null) {
-            return transactions.inTransaction(fenced);
-        }
         try {
-            return verified.inUnverifiedTransaction(fenced);
-        } catch (LocalTransactionException e) {
-            if (e.getCause() instanceof SQLException cause
-                    && WRONG_DATABASE
-                            .matcher(String.valueOf(cause.getSQLState()))
-                            .matches()) {
-                var unused = verified.inTransaction(connection -> branch); // throws if a wrong database is the reason
+            return inTransaction(branch, fenced);
+        } catch (RowRaceException e) {
+            if (e.getCause() instanceof LocalTransactionException cause && hasState(cause, MARK_REJECTED)) {
+                return inTransaction(branch, fenced); // the work has not run yet
             }
             throw e;
         }
@@ -77,9 +77,13 @@ final class FencedTransactions {
     /** Moves a row to the state that confirm or cancel ends in. */
     Check move(Connection connection, BranchId branch, BranchState from, BranchState to)
             throws RowRaceException, SQLException {
-        Optional<ReportedMark> mark = ReportedMark.on(connection);
+        Optional<ReportedMark> mark = markOn(connection);
         if (mark.isPresent()) {
-            rows.move(mark.get(), branch, from, to);
+            try {
+                rows.move(mark.get(), branch, from, to);
+            } catch (LocalTransactionException e) {
+                throw retryWithoutMark(e);
+            }
         } else {
             rows.move(connection, branch, from, to);
         }
@@ -98,12 +102,31 @@ final class FencedTransactions {
         };
     }
 
+    private <T> T inTransaction(BranchId branch, LocalTransactions.LocalWork<T> fenced) throws Exception {
+        if (verified == null) {
+            return transactions.inTransaction(fenced);
+        }
+        try {
+            return verified.inUnverifiedTransaction(fenced);
+        } catch (LocalTransactionException e) {
+            if (hasState(e, WRONG_DATABASE)) {
+                var unused = verified.inTransaction(connection -> branch); // throws if a wrong database is the reason
+            }
+            throw e;
+        }
+    }
+
     /** Only the try writes TRIED, so on every database the row itself shows that this is still the same transaction. */
     private Check insert(Connection connection, BranchId branch, BranchRow row, Duration left)
             throws RowRaceException, SQLException {
-        Optional<ReportedMark> mark = ReportedMark.on(connection);
+        Optional<ReportedMark> mark = markOn(connection);
         if (mark.isPresent()) {
-            String schema = rows.insert(mark.get(), branch, row, left);
+            String schema;
+            try {
+                schema = rows.insert(mark.get(), branch, row, left);
+            } catch (LocalTransactionException e) {
+                throw retryWithoutMark(e);
+            }
             if (verified != null) {
                 verified.verify(connection, DatabaseLocation.inSchema(connection, schema));
             }
@@ -114,6 +137,24 @@ final class FencedTransactions {
             rows.insert(connection, branch, row, left);
         }
         return inState(row.state(), connection, branch, mark);
+    }
+
+    private Optional<ReportedMark> markOn(Connection connection) throws SQLException {
+        return isMarkRejected ? Optional.empty() : ReportedMark.on(connection);
+    }
+
+    /** Returns the exception that retries the step in a new transaction, or throws a failure that the mark cannot have caused. */
+    private RowRaceException retryWithoutMark(LocalTransactionException failure) {
+        if (!hasState(failure, MARK_REJECTED)) {
+            throw failure;
+        }
+        isMarkRejected = true;
+        return new RowRaceException("The database has rejected the mark", failure);
+    }
+
+    private static boolean hasState(LocalTransactionException failure, Pattern states) {
+        return failure.getCause() instanceof SQLException cause
+                && states.matcher(String.valueOf(cause.getSQLState())).matches();
     }
 
     private Check inState(BranchState state, Connection connection, BranchId branch, Optional<ReportedMark> mark) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Steps on PostgreSQL, whose row is written together with a mark, under other privileges, wrappers and driver settings. */
@@ -52,6 +53,30 @@ class MarkedStepsIT {
     void createDatabase() throws Exception {
         server.createDatabase(name);
         database = BranchDatabase.create(dataSource("postgres"), "postgresql");
+    }
+
+    @Test
+    void tryWorksWithoutThePrivilegeForSetConfig() throws Exception {
+        attempt(bean(withoutSetConfig()));
+
+        assertThat(database.stepsOf("entry")).containsExactly("try");
+        assertThat(database.stateOf(branch)).contains(BranchState.TRIED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"confirm", "cancel"})
+    void branchOfAnotherInstanceEndsWithoutThePrivilegeForSetConfig(String step) throws Exception {
+        attempt(bean(database.dataSource()));
+        TransactionParticipant participant =
+                bean(withoutSetConfig()).participants().get(0);
+
+        if (step.equals("confirm")) {
+            participant.commit(branch);
+        } else {
+            participant.rollback(branch);
+        }
+
+        assertThat(database.stepsOf("entry")).containsExactly("try", step);
     }
 
     @Test
@@ -102,6 +127,14 @@ class MarkedStepsIT {
         assertThatException().isThrownBy(() -> attempt(bean)).withMessageContaining("ended the local transaction");
 
         assertThat(database.stateOf(branch)).isEmpty();
+    }
+
+    private DataSource withoutSetConfig() throws SQLException {
+        database.execute("CREATE ROLE %s LOGIN".formatted(name));
+        database.execute("GRANT ALL ON ALL TABLES IN SCHEMA public TO " + name);
+        database.execute("GRANT ALL ON ALL SEQUENCES IN SCHEMA public TO " + name);
+        database.execute("REVOKE EXECUTE ON FUNCTION set_config(text, text, boolean) FROM PUBLIC");
+        return dataSource(name);
     }
 
     /** Rewrites statements as a query transformer of datasource-proxy does, and lets {@code unwrap} pass. */
