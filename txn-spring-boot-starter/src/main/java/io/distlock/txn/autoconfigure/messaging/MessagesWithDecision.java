@@ -59,6 +59,9 @@ final class MessagesWithDecision implements JoinedResource {
     public void ending() {}
 
     private void write(Connection connection) throws SQLException {
+        if (connection.getAutoCommit()) {
+            return; // the application has ended the transaction, so the rows would commit before the decision
+        }
         Optional<UnaryOperator<String>> names = database.namesOn(connection);
         if (names.isPresent()) {
             delivery = messages.moveTo(connection, names.get());

@@ -1,0 +1,169 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.ServiceDatabase;
+import io.distlock.txn.messaging.KafkaMessage;
+import io.distlock.txn.messaging.StoredMessage;
+import io.distlock.txn.messaging.TransactionalMessages;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionOperations;
+
+/** The initiator's messages follow the outcome, whatever the application has done to the connection that would store them. */
+class DecidingConnectionIT {
+
+    private static final String LOCAL = "distlock.txn.xa.enabled=false";
+
+    private static DatabaseServer server;
+
+    private final ServiceDatabase database = ServiceDatabase.create(server, server.platform());
+    private final Broker broker = new Broker();
+
+    @BeforeAll
+    static void start() {
+        server = DatabaseServer.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    static Stream<String> modes() {
+        return Stream.of(LOCAL, "distlock.txn.xa.enabled=true", "distlock.txn.services=orders");
+    }
+
+    @Test
+    void messageIsNotSentAfterARollbackIfTheWorkHasRestoredAutoCommit() {
+        instance(LOCAL).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            ConnectionCallback<Boolean> legacyCleanUp = connection -> {
+                connection.rollback();
+                connection.setAutoCommit(true);
+                return true;
+            };
+
+            assertThatException()
+                    .isThrownBy(() -> send(context, "rolled-back", () -> {
+                        jdbc.update("INSERT INTO purchase VALUES ('rolled-back')");
+                        jdbc.execute(legacyCleanUp);
+                    }));
+
+            assertNothingWasSent();
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void messageIsNotSentAfterAnIgnoredError(String mode) {
+        instance(mode).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            assertThatException()
+                    .isThrownBy(() -> send(context, "aborted", () -> {
+                        jdbc.update("INSERT INTO purchase VALUES ('aborted')");
+                        assertThatException().isThrownBy(() -> jdbc.execute("SELECT 1 / 0"));
+                    }));
+
+            assertNothingWasSent();
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void messageIgnoresTheSchemaOfTheWork(String mode) {
+        instance(mode).run(context -> {
+            database.jdbc().execute("CREATE SCHEMA tenant");
+            database.jdbc()
+                    .execute("CREATE TABLE tenant.distlock_txn_message (LIKE distlock_txn_message INCLUDING ALL)");
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            send(context, "tenant", () -> {
+                jdbc.execute("SET LOCAL search_path = tenant, public");
+                jdbc.update("INSERT INTO purchase VALUES ('tenant')");
+            });
+
+            assertSent("tenant");
+        });
+    }
+
+    private ApplicationContextRunner instance(String mode) {
+        database.jdbc().execute("CREATE TABLE purchase (name VARCHAR(20))");
+        return database.instance()
+                .withPropertyValues(mode, "distlock.txn.messages.enabled=true", "distlock.txn.messages.ordered=true")
+                .withBean(Broker.class, () -> broker);
+    }
+
+    private static void send(ApplicationContext context, String topic, Runnable work) throws Exception {
+        Runnable local = () -> context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
+            context.getBean(TransactionalMessages.class).send(KafkaMessage.of(topic, ""));
+            work.run();
+        });
+        context.getBean(TransactionCoordinator.class)
+                .execute(TransactionOptions.of("purchase").withTimeout(TestTimeout.LIMIT), Executors.callable(local));
+    }
+
+    private List<String> purchases() {
+        return database.jdbc().queryForList("SELECT name FROM purchase", String.class);
+    }
+
+    private void assertSent(String topic) {
+        await().atMost(TestTimeout.LIMIT).until(() -> storedMessages() == 0);
+        assertThat(broker.topics).containsOnly(topic);
+    }
+
+    /** A row is deleted only after its delivery, so the order of these checks leaves no gap. */
+    private void assertNothingWasSent() {
+        assertThat(purchases()).isEmpty();
+        assertThat(storedMessages()).isZero();
+        assertThat(broker.topics).isEmpty();
+    }
+
+    private long storedMessages() {
+        return database.jdbc().queryForObject("SELECT count(*) FROM distlock_txn_message", Long.class);
+    }
+
+    private static final class Broker implements MessageBroker<KafkaMessage> {
+
+        private final List<String> topics = new CopyOnWriteArrayList<>();
+
+        @Override
+        public String name() {
+            return "recording";
+        }
+
+        @Override
+        public Class<KafkaMessage> messageType() {
+            return KafkaMessage.class;
+        }
+
+        @Override
+        public StoredMessage serialize(KafkaMessage message, String id, Map<String, String> context) {
+            return new StoredMessage(id, name(), "none", message.topic(), Map.of());
+        }
+
+        @Override
+        public void send(StoredMessage message) {
+            topics.add(message.destination());
+        }
+    }
+}
