@@ -69,6 +69,9 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     private Runnable leave = NOTHING;
     private boolean isBranch;
 
+    /** False for a JPA manager without a dialect. The data source then hands out a connection that the manager never commits. */
+    private boolean exposesConnection;
+
     LocalTransactionBranch(
             LocalTransactionManager manager, ThreadTransaction distributed, List<DecisionCarrier> carriers) {
         this.manager = manager;
@@ -213,6 +216,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     private TransactionStatus begin(TransactionDefinition definition, LocalTransactionManager local) {
         TransactionStatus begun = local.begin(definition);
+        exposesConnection = TransactionSynchronizationManager.hasResource(local.dataSource());
         try {
             carriers.forEach(carrier -> marks.put(carrier, carrier.begun(local.dataSource())));
             limitLockWaits();
@@ -395,7 +399,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     @Override
     public void writeIfIn(DataSource dataSource, Write write) throws SQLException {
-        if (dataSource.equals(manager.dataSource())) {
+        if (exposesConnection && dataSource.equals(manager.dataSource())) {
             Connection connection = DataSourceUtils.getConnection(dataSource);
             try {
                 write.run(connection);

@@ -12,11 +12,14 @@ import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.hibernate.jpa.HibernatePersistenceProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,8 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.support.TransactionOperations;
 
 /** The initiator's messages follow the outcome, whatever the application has done to the connection that would store them. */
@@ -70,6 +78,22 @@ class DecidingConnectionIT {
 
             assertNothingWasSent();
         });
+    }
+
+    @Test
+    void messageIsSentIfTheManagerDoesNotExposeItsConnection() {
+        instance(LOCAL)
+                .withPropertyValues("spring.datasource.hikari.auto-commit=false")
+                .withUserConfiguration(JpaWithoutDialect.class)
+                .run(context -> {
+                    send(context, "committed", () -> SharedEntityManagerCreator.createSharedEntityManager(
+                                    context.getBean(EntityManagerFactory.class))
+                            .createNativeQuery("INSERT INTO purchase VALUES ('committed')")
+                            .executeUpdate());
+
+                    assertThat(purchases()).containsExactly("committed");
+                    assertSent("committed");
+                });
     }
 
     @ParameterizedTest
@@ -140,6 +164,24 @@ class DecidingConnectionIT {
 
     private long storedMessages() {
         return database.jdbc().queryForObject("SELECT count(*) FROM distlock_txn_message", Long.class);
+    }
+
+    /** Without a vendor adapter, the manager has a data source but binds no connection for it. */
+    static class JpaWithoutDialect {
+
+        @Bean
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource dataSource) {
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(dataSource);
+            factory.setPersistenceProviderClass(HibernatePersistenceProvider.class);
+            factory.setManagedTypes(PersistenceManagedTypes.of());
+            return factory;
+        }
+
+        @Bean
+        JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+            return new JpaTransactionManager(factory);
+        }
     }
 
     private static final class Broker implements MessageBroker<KafkaMessage> {
