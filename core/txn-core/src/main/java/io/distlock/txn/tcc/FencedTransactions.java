@@ -23,8 +23,8 @@ final class FencedTransactions {
     /** The SQL states of a missing table or privilege, and of a replica. */
     private static final Pattern WRONG_DATABASE = Pattern.compile("42...|25006");
 
-    /** The SQL states of a missing privilege or function, and of an unsupported RETURNING clause. */
-    private static final Pattern MARK_REJECTED = Pattern.compile("42501|42883|0A000");
+    /** The SQL states of a missing privilege or function, and of an unsupported RETURNING clause. SQL filters report none. */
+    private static final Pattern MARK_REJECTED = Pattern.compile("42501|42883|0A000|null");
 
     /** To be run after the method. Throws unless the transaction still has the row's write. */
     @FunctionalInterface

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
@@ -15,7 +16,9 @@ import io.distlock.txn.messaging.MessageTables;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.OutboxTable;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -46,6 +49,7 @@ final class MessageDatabase implements AutoCloseable {
     private final Duration timeout;
     private final ConfigurableListableBeanFactory beans;
     private volatile @Nullable DatabaseLocation location;
+    private volatile boolean commitsDurably;
 
     MessageDatabase(
             TransactionalMessagesProperties properties,
@@ -129,10 +133,16 @@ final class MessageDatabase implements AutoCloseable {
         return locationOf(connection).equals(known != null ? known : location());
     }
 
+    /** Whether an ordinary commit survives a crash. Known after {@link #namesOn}. */
+    boolean commitsDurably() {
+        return commitsDurably;
+    }
+
     /** Reads the location again, because a failover can change it. */
     DatabaseLocation location() throws SQLException {
         try (Connection connection = own().getConnection()) {
             DatabaseLocation current = locationOf(connection);
+            commitsDurably = !commitsAsynchronously(connection);
             location = current;
             return current;
         }
@@ -151,6 +161,17 @@ final class MessageDatabase implements AutoCloseable {
     /** Returns where a connection would store messages. */
     static DatabaseLocation locationOf(Connection connection) throws SQLException {
         return DatabaseLocation.of(connection, TABLE);
+    }
+
+    /** Druid's wall filter rejects {@code current_setting}. */
+    private static boolean commitsAsynchronously(Connection connection) throws SQLException {
+        if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+            return false;
+        }
+        try (Statement statement = DriverConnection.of(connection).createStatement();
+                ResultSet row = statement.executeQuery("SHOW synchronous_commit")) {
+            return row.next() && row.getString(1).equals("off");
+        }
     }
 
     private static DataSource unwrap(DataSource dataSource) {

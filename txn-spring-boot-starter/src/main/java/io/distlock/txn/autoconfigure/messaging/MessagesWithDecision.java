@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Stores the initiator's messages in the local transaction that records the decision, if that uses their data source. Otherwise, they
+ * Stores the initiator's messages in the local transaction whose commit decides the outcome, if that uses their data source. Otherwise, they
  * remain a branch with two transactions of its own. Confined to the thread of the distributed transaction.
  */
 final class MessagesWithDecision implements JoinedResource {
@@ -63,7 +63,8 @@ final class MessagesWithDecision implements JoinedResource {
             return; // the application has ended the transaction, so the rows would commit before the decision
         }
         Optional<UnaryOperator<String>> names = database.namesOn(connection);
-        if (names.isPresent()) {
+        // A separate branch needs a decision record, whose write makes the commit durable.
+        if (names.isPresent() && database.commitsDurably()) {
             delivery = messages.moveTo(connection, names.get());
         }
     }

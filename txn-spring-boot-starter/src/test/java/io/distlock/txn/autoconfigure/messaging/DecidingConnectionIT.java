@@ -130,6 +130,27 @@ class DecidingConnectionIT {
         });
     }
 
+    @ParameterizedTest
+    @MethodSource("modes")
+    void workIsDurableBeforeItsMessageIsSent(String mode) {
+        database.jdbc()
+                .execute(
+                        """
+                        DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET synchronous_commit = off', current_database()); END $$;
+                        CREATE FUNCTION note_setting() RETURNS trigger LANGUAGE plpgsql
+                          AS $$ BEGIN UPDATE purchase SET name = current_setting('synchronous_commit'); RETURN NULL; END $$""");
+        instance(mode).run(context -> {
+            database.jdbc()
+                    .execute("CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON purchase INITIALLY DEFERRED"
+                            + " FOR EACH ROW EXECUTE FUNCTION note_setting()");
+
+            send(context, "durable", () -> context.getBean(JdbcTemplate.class)
+                    .update("INSERT INTO purchase VALUES ('')"));
+
+            assertThat(purchases()).containsExactly("on");
+        });
+    }
+
     private ApplicationContextRunner instance(String mode) {
         database.jdbc().execute("CREATE TABLE purchase (name VARCHAR(20))");
         return database.instance()
