@@ -15,9 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
- * A TCP proxy on loopback that forwards each request a fixed time after it arrived, and each response at once.
+ * A TCP proxy on loopback that forwards each request a given time after it arrived, and each response at once.
  *
  * <p>Delays overlap as they do on a network, so pipelined requests do not wait for each other. Two threads per connection read. One
  * thread writes the requests of all connections, which assumes that the server keeps reading.
@@ -39,18 +40,18 @@ final class LatencyProxy implements Route {
 
     private final ServerSocket listener;
     private final int serverPort;
-    private final long latencyNanos;
+    private final Supplier<Duration> latency;
     private final BlockingQueue<Delivery> inFlight = new ArrayBlockingQueue<>(IN_FLIGHT_MAX);
     private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "latency-proxy"));
 
-    private LatencyProxy(int serverPort, Duration latency) throws IOException {
+    private LatencyProxy(int serverPort, Supplier<Duration> latency) throws IOException {
         this.listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
         this.serverPort = serverPort;
-        this.latencyNanos = latency.toNanos();
+        this.latency = latency;
     }
 
-    static LatencyProxy start(int serverPort, Duration latency) throws IOException {
+    static LatencyProxy start(int serverPort, Supplier<Duration> latency) throws IOException {
         LatencyProxy proxy = new LatencyProxy(serverPort, latency);
         proxy.spawn(proxy::accept, proxy.listener);
         proxy.spawn(proxy::deliver, proxy.listener);
@@ -100,10 +101,10 @@ final class LatencyProxy implements Route {
     }
 
     private void delay(Socket server, Task action) throws InterruptedException {
-        inFlight.put(new Delivery(System.nanoTime() + latencyNanos, server, action));
+        inFlight.put(new Delivery(System.nanoTime() + latency.get().toNanos(), server, action));
     }
 
-    /** All delays are equal, so the head of the queue is due first. */
+    /** The delay rarely changes, so the head of the queue is due first. */
     private void deliver() throws InterruptedException {
         while (!listener.isClosed()) {
             Delivery next = inFlight.take();

@@ -2,6 +2,7 @@ package io.distlock.benchmarks.measure;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** The way from clients to a server on 127.0.0.1: direct, or through a proxy that adds round-trip time. */
 public interface Route extends AutoCloseable {
@@ -11,7 +12,12 @@ public interface Route extends AutoCloseable {
         if (latency.isNegative()) {
             throw new IllegalArgumentException("Latency must not be negative, but is " + latency);
         }
-        return latency.isZero() ? () -> serverPort : LatencyProxy.start(serverPort, latency);
+        return latency.isZero() ? () -> serverPort : proxied(serverPort, () -> latency);
+    }
+
+    /** Opens a route through a proxy, whose latency can change. */
+    static Route proxied(int serverPort, Supplier<Duration> latency) throws IOException {
+        return LatencyProxy.start(serverPort, latency);
     }
 
     /** The port on 127.0.0.1 that clients connect to. */

@@ -2,7 +2,7 @@ package io.distlock.benchmarks.services.driver;
 
 import io.distlock.benchmarks.services.protocol.LoadCommand;
 import io.distlock.benchmarks.services.protocol.Slice;
-import io.distlock.devservers.PostgresServer;
+import io.distlock.devservers.PostgresNode;
 import java.io.BufferedWriter;
 import java.io.File;
 import java.io.IOException;
@@ -21,6 +21,9 @@ final class Contender {
 
     private static final String DISTLOCK = "io.distlock.benchmarks.services.distlock.DistlockContender";
     private static final String SEATA = "io.distlock.benchmarks.services.seata.SeataContender";
+    private static final String MANUAL = "io.distlock.benchmarks.services.manual.ManualContender";
+    private static final int SERVICES = 3;
+    private static final int SEATA_PORT = 28_091;
     private static final Duration ORDERS_LIMIT = Duration.ofMinutes(1);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
@@ -30,17 +33,25 @@ final class Contender {
     private long placed;
 
     /** Starts the JVM without waiting for its services. */
-    Contender(String name, int firstPort, PostgresServer server, String schema) throws IOException, SQLException {
+    Contender(String name, int firstPort, PostgresNode server, String schema, Network network)
+            throws IOException, SQLException {
         this.name = name;
         this.books = Books.create(server, name, schema);
         boolean seata = name.startsWith("seata");
         String classPath = Files.readString(Path.of(seata ? "seata.class-path" : "distlock.class-path"));
         List<String> command = new ArrayList<>(List.of("java"));
         command.addAll(new Scanner(Settings.text("CONTENDER_OPTS", "")).tokens().toList());
-        command.addAll(List.of("-cp", classPath.strip(), seata ? SEATA : DISTLOCK));
-        command.addAll(List.of(name, Integer.toString(firstPort), server.jdbcUrl(name + "_")));
+        command.addAll(
+                List.of("-cp", classPath.strip(), seata ? SEATA : name.startsWith("manual") ? MANUAL : DISTLOCK));
+        String databases = server.jdbcUrl(name + "_")
+                .replace(":" + server.port() + "/", ":" + network.routeTo(server.port()) + "/");
+        command.addAll(
+                List.of(name, Integer.toString(firstPort), databases, Integer.toString(network.routeTo(SEATA_PORT))));
+        for (int service = 0; service < SERVICES; service++) {
+            command.add(Integer.toString(network.routeTo(firstPort + service)));
+        }
         this.process = new ProcessBuilder(command)
-                .redirectError(new File(name + ".log"))
+                .redirectError(ProcessBuilder.Redirect.appendTo(new File(name + ".log")))
                 .start();
     }
 
@@ -69,12 +80,13 @@ final class Contender {
     }
 
     /** Places orders on one thread, and fails unless all commit or, if they are rejected, none does. */
-    void placeOrders(int count, boolean rejected) throws Exception {
+    Slice placeOrders(int count, boolean rejected) throws Exception {
         Slice slice = run(new LoadCommand(1, false, rejected, ORDERS_LIMIT, count));
         if (slice.placed() != (rejected ? 0 : count)) {
             throw new IllegalStateException(
                     "%s committed %d of %d orders; see %s.log".formatted(name, slice.placed(), count, name));
         }
+        return slice;
     }
 
     void audit() throws SQLException, InterruptedException {

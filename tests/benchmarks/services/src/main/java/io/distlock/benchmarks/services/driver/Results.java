@@ -1,25 +1,36 @@
 package io.distlock.benchmarks.services.driver;
 
 import io.distlock.benchmarks.services.protocol.Slice;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** The measured slices, and their tables in Markdown. Confined to one thread. */
 final class Results {
 
-    private record Cell(String contender, Workload workload) {}
+    record Cell(Duration latency, Workload workload, String contender) {}
+
+    private record Pair(String contender, String peer) {}
+
+    private static final List<Pair> PAIRS = List.of(
+            new Pair("distlock_xa", "manual_2pc"),
+            new Pair("distlock_xa", "seata_at"),
+            new Pair("distlock_tcc", "seata_tcc"),
+            new Pair("distlock_xa", "baseline"),
+            new Pair("distlock_tcc", "baseline"));
 
     private final Settings settings;
     private final Map<String, Slice> cold = new LinkedHashMap<>();
+    private final Map<String, Double> roundTrips = new LinkedHashMap<>();
     private final Map<Cell, List<Slice>> slices = new LinkedHashMap<>();
+    private final Map<Cell, Duration> cpu = new LinkedHashMap<>();
 
     Results(Settings settings) {
         this.settings = settings;
@@ -29,30 +40,28 @@ final class Results {
         cold.put(contender, slice);
     }
 
-    void add(String contender, Workload workload, Slice slice) {
-        slices.computeIfAbsent(new Cell(contender, workload), cell -> new ArrayList<>())
-                .add(slice);
+    void addRoundTrips(String contender, double perOrder) {
+        roundTrips.put(contender, perOrder);
+    }
+
+    void add(Cell cell, Slice slice, Duration cpuTime) {
+        slices.computeIfAbsent(cell, unused -> new ArrayList<>()).add(slice);
+        cpu.merge(cell, cpuTime, Duration::plus);
     }
 
     List<String> tables() {
         List<String> lines = new ArrayList<>();
-        lines.add("| workload | contender | orders/s | failed orders | rounds | HTTP requests/order | JIT busy |");
-        lines.add("|---|---|---:|---:|---|---:|---:|");
+        lines.add(
+                "| network | workload | contender | orders/s | failed orders | rounds | HTTP requests/order | CPU ms/order | JIT busy |");
+        lines.add("|---|---|---|---:|---:|---|---:|---:|---:|");
         slices.keySet().forEach(cell -> lines.add(row(cell)));
         lines.add("");
-        lines.add("| cold JVM | orders in the first %d s | failed orders |"
+        lines.add("| contender | sequential round trips/order | orders in the first %d s |"
                 .formatted(settings.cold().toSeconds()));
         lines.add("|---|---:|---:|");
-        cold.forEach(
-                (name, slice) -> lines.add("| %s | %d | %d |".formatted(name, slice.placedInTime(), slice.failed())));
+        settings.contenders().forEach(contender -> lines.add(summary(contender)));
         lines.add("");
-        String workloads = Stream.of(Workload.values()).map(Workload::title).collect(Collectors.joining(" | "));
-        lines.add("| ratio | " + workloads + " | cold JVM |");
-        lines.add("|---|---:|---:|---:|---:|");
-        ratios("distlock_tcc", "seata_tcc").ifPresent(lines::add);
-        ratios("distlock_xa", "seata_at").ifPresent(lines::add);
-        ratios("distlock_tcc", "baseline").ifPresent(lines::add);
-        ratios("distlock_xa", "baseline").ifPresent(lines::add);
+        lines.addAll(ratios());
         lines.add("");
         lines.add("Median of %d rounds of %d ms. Scope of the decision log: %s."
                 .formatted(settings.rounds(), settings.slice().toMillis(), settings.log()));
@@ -63,38 +72,69 @@ final class Results {
         String rounds = slicesOf(cell).stream()
                 .map(slice -> Long.toString(Math.round(slice.ordersPerSecond())))
                 .collect(Collectors.joining(" "));
+        double orders = sum(cell, Slice::placed) + sum(cell, Slice::failed);
         return String.format(
                 Locale.ROOT,
-                "| %s | %s | %.0f | %.0f | %s | %.1f | %.0f%% |",
+                "| %s | %s | %s | %.0f | %.0f | %s | %.1f | %.1f | %.0f%% |",
+                Network.title(cell.latency()),
                 cell.workload().title(),
                 cell.contender(),
-                median(cell),
+                median(slicesOf(cell).stream()
+                        .mapToDouble(Slice::ordersPerSecond)
+                        .sorted()
+                        .toArray()),
                 sum(cell, Slice::failed),
                 rounds,
-                sum(cell, Slice::requests) / (sum(cell, Slice::placed) + sum(cell, Slice::failed)),
+                sum(cell, Slice::requests) / orders,
+                (double) cpu.getOrDefault(cell, Duration.ZERO).toMillis() / orders,
                 100 * sum(cell, Slice::jitMillis) / (sum(cell, Slice::nanos) / 1e6));
     }
 
-    private Optional<String> ratios(String contender, String peer) {
-        Slice contenderCold = cold.get(contender);
-        Slice peerCold = cold.get(peer);
-        if (contenderCold == null || peerCold == null) {
-            return Optional.empty();
-        }
-        StringJoiner row = new StringJoiner(" | ", "| ", " |").add(contender + " to " + peer);
-        for (Workload workload : Workload.values()) {
-            row.add(ratio(median(new Cell(contender, workload)), median(new Cell(peer, workload))));
-        }
-        row.add(ratio((double) contenderCold.placedInTime(), (double) peerCold.placedInTime()));
-        return Optional.of(row.toString());
+    private String summary(String contender) {
+        Double count = roundTrips.get(contender);
+        Slice first = cold.get(contender);
+        return "| %s | %s | %s |"
+                .formatted(
+                        contender,
+                        count == null ? "" : String.format(Locale.ROOT, "%.1f", count),
+                        first == null ? "" : first.placedInTime());
     }
 
-    private double median(Cell cell) {
-        double[] rates = slicesOf(cell).stream()
-                .mapToDouble(Slice::ordersPerSecond)
+    private List<String> ratios() {
+        StringJoiner header = new StringJoiner(" | ", "| ", " |").add("ratio").add("workload");
+        settings.latencies().forEach(latency -> header.add(Network.title(latency)));
+        List<String> lines = new ArrayList<>(List.of(
+                header.toString(),
+                "|---|---|" + "---:|".repeat(settings.latencies().size())));
+        for (Pair pair : PAIRS) {
+            if (!settings.contenders().containsAll(List.of(pair.contender(), pair.peer()))) {
+                continue;
+            }
+            for (Workload workload : Workload.values()) {
+                StringJoiner row = new StringJoiner(" | ", "| ", " |")
+                        .add(pair.contender() + " to " + pair.peer())
+                        .add(workload.title());
+                settings.latencies().forEach(latency -> row.add(ratio(pair, latency, workload)));
+                lines.add(row.toString());
+            }
+        }
+        return lines;
+    }
+
+    /** Compares the turns of each round, which are close in time. */
+    private String ratio(Pair pair, Duration latency, Workload workload) {
+        List<Slice> own = slicesOf(new Cell(latency, workload, pair.contender()));
+        List<Slice> peer = slicesOf(new Cell(latency, workload, pair.peer()));
+        double[] ratios = IntStream.range(0, own.size())
+                .mapToDouble(round ->
+                        own.get(round).ordersPerSecond() / peer.get(round).ordersPerSecond())
                 .sorted()
                 .toArray();
-        return (rates[rates.length / 2] + rates[(rates.length - 1) / 2]) / 2;
+        return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", median(ratios), ratios[0], ratios[ratios.length - 1]);
+    }
+
+    private static double median(double[] sorted) {
+        return (sorted[sorted.length / 2] + sorted[(sorted.length - 1) / 2]) / 2;
     }
 
     private double sum(Cell cell, ToLongFunction<Slice> value) {
@@ -103,9 +143,5 @@ final class Results {
 
     private List<Slice> slicesOf(Cell cell) {
         return slices.getOrDefault(cell, List.of());
-    }
-
-    private static String ratio(double value, double base) {
-        return String.format(Locale.ROOT, "%.2f", value / base);
     }
 }

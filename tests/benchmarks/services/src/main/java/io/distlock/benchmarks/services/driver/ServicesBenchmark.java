@@ -1,5 +1,6 @@
 package io.distlock.benchmarks.services.driver;
 
+import io.distlock.benchmarks.services.protocol.Slice;
 import io.distlock.devservers.PostgresNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +10,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Measures all contenders in turns. The script {@code run} starts it in its work folder. Confined to one thread. */
+/** Measures all contenders in turns, on one network after another. The script {@code run} starts it in its work folder. Confined to one thread. */
 public final class ServicesBenchmark {
 
     private static final int FIRST_PORT = 26_000;
     private static final Path POSTGRES_LOG = Path.of("postgres.log");
 
+    private static final double IDLE_COMPILER_SHARE = 0.1;
+    private static final Duration WARM_UP_SECOND = Duration.ofSeconds(1);
+
+    /** Two delays that are long enough to hide all other variation in the time of an order. */
+    private static final Duration SHORT_DELAY = Duration.ofMillis(2);
+
+    private static final Duration LONG_DELAY = Duration.ofMillis(12);
+    private static final int DELAYED_ORDERS = 20;
+
     private final Settings settings = Settings.fromEnvironment();
     private final Results results = new Results(settings);
-    private final List<Contender> contenders = new ArrayList<>();
+    private final List<String> statements = new ArrayList<>();
+    private int nextPort = FIRST_PORT;
 
     private ServicesBenchmark() {}
 
@@ -28,48 +39,91 @@ public final class ServicesBenchmark {
     }
 
     private void run(String schema) throws Exception {
-        try (PostgresNode server = startPostgres()) {
-            try {
-                start(server, schema);
-                for (Contender contender : contenders) {
-                    warmUp(contender);
-                }
-                for (int round = 1; round <= settings.rounds(); round++) {
-                    measure(round);
-                }
-                report(server);
-            } finally {
-                for (Contender contender : contenders) {
-                    contender.stop();
+        for (Duration latency : settings.latencies()) {
+            List<Contender> contenders = new ArrayList<>();
+            try (PostgresNode server = startPostgres();
+                    Network network = new Network(latency)) {
+                try {
+                    for (String name : settings.contenders()) {
+                        contenders.add(new Contender(name, nextPort, server, schema, network));
+                        nextPort += 10;
+                    }
+                    compare(contenders, network, server);
+                } finally {
+                    for (Contender contender : contenders) {
+                        contender.stop();
+                    }
                 }
             }
         }
+        List<String> lines = new ArrayList<>(results.tables());
+        lines.addAll(statements);
+        lines.forEach(System.out::println);
+        Files.write(Path.of("services.txt"), lines);
+        System.out.println("The books balance.");
     }
 
-    private void start(PostgresNode server, String schema) throws Exception {
-        for (String name : settings.contenders()) {
-            contenders.add(new Contender(name, FIRST_PORT + 10 * contenders.size(), server, schema));
-        }
+    private void compare(List<Contender> contenders, Network network, PostgresNode server) throws Exception {
+        network.delay(Duration.ZERO);
         for (Contender contender : contenders) {
             contender.awaitStart();
         }
+        for (Contender contender : contenders) {
+            warmUp(contender, network);
+        }
+        network.delay(network.latency());
+        for (int round = 1; round <= settings.rounds(); round++) {
+            measure(contenders, network, round);
+        }
+        if (!network.latency().isZero()) {
+            for (Contender contender : contenders) {
+                countRoundTrips(contender, network);
+            }
+        }
+        if (Settings.isSet("COUNT") && statements.isEmpty()) {
+            statements.addAll(new StatementCounts(server, POSTGRES_LOG).table(contenders));
+        }
+        for (Contender contender : contenders) {
+            contender.audit();
+        }
     }
 
-    private void warmUp(Contender contender) throws Exception {
-        System.err.println("Warm-up of " + contender.name());
-        results.addCold(contender.name(), contender.run(Workload.DISTINCT_ROWS.lasting(settings.cold())));
+    private void warmUp(Contender contender, Network network) throws Exception {
+        Slice cold = contender.run(Workload.DISTINCT_ROWS.lasting(settings.cold()));
+        if (network.latency().isZero()) {
+            results.addCold(contender.name(), cold);
+        }
         contender.placeOrders(1, false);
         if (!contender.name().equals("baseline")) {
             contender.placeOrders(1, true); // the audit finds a trace of it if there is no transaction
         }
         contender.audit();
-        Duration tenth = settings.warmUp().dividedBy(10);
-        contender.run(Workload.HOT_ROW.lasting(tenth));
-        contender.run(Workload.DISTINCT_ROWS.lasting(tenth.multipliedBy(5)));
-        contender.run(Workload.ONE_THREAD.lasting(tenth.multipliedBy(4))); // leaves a core to the compiler
+        long start = System.nanoTime();
+        double share = 1;
+        while (share >= IDLE_COMPILER_SHARE
+                && System.nanoTime() - start < settings.warmUp().toNanos()) {
+            share = compilerShareOfALoad(contender);
+        }
+        System.err.printf(
+                "Warm-up of %s, %s: %d s, and the compiler was last busy for %.0f%%%n",
+                contender.name(),
+                Network.title(network.latency()),
+                Duration.ofNanos(System.nanoTime() - start).toSeconds(),
+                100 * share);
     }
 
-    private void measure(int round) throws Exception {
+    /** One thread gets most of the time, because it leaves a core to the compiler. */
+    private static double compilerShareOfALoad(Contender contender) throws Exception {
+        List<Slice> slices = List.of(
+                contender.run(Workload.HOT_ROW.lasting(WARM_UP_SECOND)),
+                contender.run(Workload.DISTINCT_ROWS.lasting(WARM_UP_SECOND)),
+                contender.run(Workload.ONE_THREAD.lasting(WARM_UP_SECOND.multipliedBy(4))));
+        return 1e6
+                * (double) slices.stream().mapToLong(Slice::jitMillis).sum()
+                / (double) slices.stream().mapToLong(Slice::nanos).sum();
+    }
+
+    private void measure(List<Contender> contenders, Network network, int round) throws Exception {
         System.err.println("Round " + round);
         List<Contender> turns = new ArrayList<>(contenders);
         if (round % 2 == 0) {
@@ -77,22 +131,28 @@ public final class ServicesBenchmark {
         }
         for (Workload workload : Workload.values()) {
             for (Contender contender : turns) {
-                results.add(contender.name(), workload, contender.run(workload.lasting(settings.slice())));
+                Duration before = MachineCpu.used();
+                Slice slice = contender.run(workload.lasting(settings.slice()));
+                results.add(
+                        new Results.Cell(network.latency(), workload, contender.name()),
+                        slice,
+                        MachineCpu.used().minus(before));
             }
         }
     }
 
-    private void report(PostgresNode server) throws Exception {
-        List<String> lines = new ArrayList<>(results.tables());
-        if (Settings.isSet("COUNT")) {
-            lines.addAll(new StatementCounts(server, POSTGRES_LOG).table(contenders));
-        }
-        lines.forEach(System.out::println);
-        for (Contender contender : contenders) {
-            contender.audit();
-        }
-        Files.write(Path.of("services.txt"), lines);
-        System.out.println("The books balance.");
+    /** Each round trip that an order waits for adds the delay once. */
+    private void countRoundTrips(Contender contender, Network network) throws Exception {
+        network.delay(SHORT_DELAY);
+        long fast = contender.placeOrders(DELAYED_ORDERS, false).nanos();
+        network.delay(LONG_DELAY);
+        long slow = contender.placeOrders(DELAYED_ORDERS, false).nanos();
+        network.delay(network.latency());
+        results.addRoundTrips(
+                contender.name(),
+                (double) (slow - fast)
+                        / DELAYED_ORDERS
+                        / (double) LONG_DELAY.minus(SHORT_DELAY).toNanos());
     }
 
     private static PostgresNode startPostgres() {

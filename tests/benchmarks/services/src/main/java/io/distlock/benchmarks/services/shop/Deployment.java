@@ -33,13 +33,20 @@ public final class Deployment {
     private final String contender;
     private final int firstPort;
     private final String databasePrefix;
+    private final String seataPort;
+    private final List<String> publicPorts;
     private final LongAdder requests = new LongAdder();
 
-    /** Takes the command line from the driver: the contender, its first port, and the start of its JDBC URLs. */
+    /**
+     * Takes the command line from the driver: the contender, its first port, the start of its JDBC URLs, and the ports through which
+     * clients reach Seata's server and each service.
+     */
     public Deployment(String... arguments) {
         this.contender = arguments[0];
         this.firstPort = Integer.parseInt(arguments[1]);
         this.databasePrefix = arguments[2];
+        this.seataPort = arguments[3];
+        this.publicPorts = List.of(arguments).subList(4, arguments.length);
     }
 
     public String contender() {
@@ -47,7 +54,11 @@ public final class Deployment {
     }
 
     public String url(String service) {
-        return "http://127.0.0.1:" + port(service);
+        return "http://127.0.0.1:" + publicPorts.get(SERVICES.indexOf(service));
+    }
+
+    public String seataAddress() {
+        return "127.0.0.1:" + seataPort;
     }
 
     public String jdbcUrl(String database) {

@@ -30,11 +30,11 @@ public final class Tables {
         updateOne("UPDATE ledger SET free = free + ?, reserved = reserved - ? WHERE id = ?", amount, amount, id);
     }
 
-    void take(int id, int amount) {
+    public void take(int id, int amount) {
         updateOne("UPDATE ledger SET free = free - ? WHERE id = ? AND free >= ?", amount, id, amount);
     }
 
-    void insertOrder(int sku, int customer) {
+    public void insertOrder(int sku, int customer) {
         updateOne(
                 "INSERT INTO purchase (id, sku, customer) VALUES (?, ?, ?)", orderIds.incrementAndGet(), sku, customer);
     }

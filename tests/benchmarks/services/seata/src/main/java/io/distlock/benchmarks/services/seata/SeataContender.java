@@ -52,7 +52,7 @@ public final class SeataContender {
     private static List<String> properties(Deployment deployment, boolean proxyDataSource) {
         return List.of(
                 "seata.application-id=" + deployment.contender(),
-                "seata.service.grouplist.default=127.0.0.1:28091",
+                "seata.service.grouplist.default=" + deployment.seataAddress(),
                 "seata.service.vgroup-mapping.default_tx_group=default",
                 "seata.enable-auto-data-source-proxy=" + proxyDataSource,
                 "spring.autoconfigure.exclude=io.seata.spring.boot.autoconfigure.SeataHttpAutoConfiguration");
