@@ -1,9 +1,7 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.spring.settings.StrictMode;
-import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.MethodExpression;
-import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.idempotency.Request;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -20,13 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.expression.spel.SpelNode;
-import org.springframework.expression.spel.ast.CompoundExpression;
-import org.springframework.expression.spel.ast.InlineList;
-import org.springframework.expression.spel.ast.OpPlus;
-import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ObjectUtils;
 
 /** Derives the {@link Request} from the arguments of one method. Thread-safe. */
 final class RequestReader {
@@ -51,9 +43,8 @@ final class RequestReader {
 
     private final String service;
     private final String name;
-    private final MethodExpression key;
+    private final RequestKey key;
     private final StrictMode strict;
-    private final List<MethodExpression> operands = new ArrayList<>();
     private final List<ResolvableType> types = new ArrayList<>();
     private final List<Integer> compared = new ArrayList<>();
     private final List<Integer> users = new ArrayList<>();
@@ -61,9 +52,8 @@ final class RequestReader {
     RequestReader(String service, String name, MethodExpression key, Method method, StrictMode strict) {
         this.service = service;
         this.name = name;
-        this.key = key;
+        this.key = new RequestKey(name, key);
         this.strict = strict;
-        addOperands(key.root(), key.types().scope());
         for (int i = 0; i < method.getParameterCount(); i++) {
             ResolvableType declared = ResolvableType.forMethodParameter(method, i);
             types.add(declared);
@@ -91,7 +81,7 @@ final class RequestReader {
 
     Request read(@Nullable Object[] arguments) {
         List<@Nullable Object> all = Arrays.asList(arguments);
-        operands.forEach(operand -> requireText(evaluate(operand, all)));
+        Object id = key.of(all);
         List<@Nullable Object> data = new ArrayList<>();
         compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
         List<String> names = Stream.of(arguments)
@@ -104,44 +94,7 @@ final class RequestReader {
         if (principal == null) {
             users.forEach(index -> data.add(all.get(index))); // under WebFlux, the thread has no authentication
         }
-        return Request.of(service, name, ObjectUtils.unwrapOptional(evaluate(key, all)), principal, data);
-    }
-
-    /** The identity of an object would give each repeat a new key. */
-    private void requireText(@Nullable Object operand) {
-        Request.requireValid(name, operand);
-        if (operand != null
-                && !operand.getClass().isArray() // SpEL joins its elements
-                && ClassUtils.getMethod(operand.getClass(), "toString").getDeclaringClass() == Object.class) {
-            throw new IllegalArgumentException(
-                    "The key of '%s' concatenates a %s, which has no toString(). Write the key as a list, such as {#tenant, #id}"
-                            .formatted(name, operand.getClass().getName()));
-        }
-    }
-
-    /** The usual cause of a failure is a missing value. Its message could quote another one. */
-    private static @Nullable Object evaluate(MethodExpression expression, List<@Nullable Object> arguments) {
-        try {
-            return expression.evaluate(arguments);
-        } catch (IllegalArgumentException e) {
-            throw new InvalidIdempotencyKeyException(
-                    "The %s cannot be evaluated, probably because a value is null".formatted(expression));
-        }
-    }
-
-    /** Concatenation turns a missing value into text, which all requests without a key would share. */
-    private void addOperands(SpelNode node, ExpressionScope scope) {
-        if (!(node instanceof OpPlus || node instanceof InlineList)) {
-            return;
-        }
-        for (int i = 0; i < node.getChildCount(); i++) {
-            SpelNode operand = node.getChild(i);
-            if (node instanceof OpPlus
-                    && (operand instanceof VariableReference || operand instanceof CompoundExpression)) {
-                operands.add(MethodExpression.parse(scope, "key", operand.toStringAST()));
-            }
-            addOperands(operand, scope);
-        }
+        return Request.of(service, name, id, principal, data);
     }
 
     /** Commands such as a deposit and a withdrawal can have the same fields. The class of a collection says nothing. */
