@@ -279,6 +279,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
+    public int writeCount() {
+        return work.writeCount();
+    }
+
+    @Override
     public boolean runsLocalTransactions() {
         return true;
     }

@@ -45,6 +45,11 @@ public interface ConnectionWork extends JoinedResource {
         return false;
     }
 
+    /** Counts the statements that have certainly written in a branch; zero if the mode cannot tell. */
+    default int writeCount() {
+        return 0;
+    }
+
     // -- caches
 
     /**

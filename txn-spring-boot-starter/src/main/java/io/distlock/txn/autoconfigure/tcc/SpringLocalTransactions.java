@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.tcc.LocalTransactionException;
@@ -13,6 +14,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -88,9 +90,10 @@ final class SpringLocalTransactions implements VerifiedTransactions {
         try {
             manager.commit(status);
         } catch (RuntimeException e) {
-            throw new LocalTransactionException(
-                    "The commit outcome of a local transaction of '%s' is unknown: %s".formatted(name, e.getMessage()),
-                    e);
+            String problem = e instanceof UnexpectedRollbackException || SqlFailure.causeMeansRollback(e)
+                    ? "A local transaction of '%s' has rolled back: %s"
+                    : "The commit outcome of a local transaction of '%s' is unknown: %s";
+            throw new LocalTransactionException(problem.formatted(name, e.getMessage()), e);
         }
         return result;
     }

@@ -1,7 +1,9 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.tcc.TccAnnotations;
 import io.distlock.txn.tcc.TccBean;
@@ -14,6 +16,7 @@ import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -31,6 +34,7 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
     private final transient Supplier<TccBeans> beans;
     private final transient Supplier<? extends TransactionCoordinator> coordinator;
     private final transient TryCallbacks callbacks;
+    private final transient StrictMode lenient = new StrictMode(false);
 
     /** @param order after that of distributed transactions, before that of {@code @Transactional} */
     TccAdvisor(
@@ -64,7 +68,12 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
         TccBean bean = beans.get().of(type);
         TryCall call = arguments -> {
             distributed.map(RunningTry::new).ifPresent(RunningTry::register);
+            ConnectionWork work = ConnectionWork.current();
+            int writes = work.writeCount();
             Object result = proceed(invocation, arguments);
+            if (work.writeCount() > writes && !callbacks.hasLocalTransaction(type)) {
+                warnOfJoinedWrites(type, method);
+            }
             callbacks.check(type, method);
             return result;
         };
@@ -72,6 +81,15 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
         return retried.isPresent()
                 ? retried.get().run(bean, method, invocation.getArguments(), call)
                 : bean.call(transactions, method, invocation.getArguments(), call);
+    }
+
+    /** Suspending the caller's transaction instead would make such a try wait for the caller's rows. */
+    private void warnOfJoinedWrites(Class<?> type, Method method) {
+        lenient.report(
+                LogFactory.getLog(TccAdvisor.class),
+                "@Try method %s.%s has the fence INTENT and writes in its caller's transaction. A rollback undoes those writes, and then calls cancel."
+                        .formatted(type.getName(), method.getName()),
+                "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX.");
     }
 
     @SuppressWarnings("NullAway") // arguments may be null
