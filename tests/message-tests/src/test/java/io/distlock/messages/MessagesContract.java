@@ -181,16 +181,13 @@ abstract class MessagesContract<B extends TestBroker> {
         JdbcClient stored = deployment.database(Deployment.ORDER);
         stored.sql("CREATE TABLE sent AS SELECT * FROM distlock_txn_branch LIMIT 0")
                 .update();
-        stored.sql(
-                        "CREATE RULE keep AS ON UPDATE TO distlock_txn_branch WHERE NEW.state = 'CONFIRMED' DO ALSO INSERT INTO sent SELECT OLD.*")
+        stored.sql("CREATE RULE keep AS ON DELETE TO distlock_txn_branch DO ALSO INSERT INTO sent SELECT OLD.*")
                 .update();
         place(new Shop.Order("orders", List.of("first"), List.of(), false));
         deployment.awaitQuiet();
         stored.sql("DROP RULE keep ON distlock_txn_branch").update();
 
-        int restored = stored.sql(
-                        "UPDATE distlock_txn_branch b SET state = s.state, arguments = s.arguments FROM sent s"
-                                + " WHERE s.state = 'SENDING' AND b.transaction_id = s.transaction_id AND b.branch = s.branch")
+        int restored = stored.sql("INSERT INTO distlock_txn_branch SELECT * FROM sent WHERE state = 'SENDING'")
                 .update();
         deployment.awaitQuiet();
         place(new Shop.Order("orders", List.of("second"), List.of(), false));
