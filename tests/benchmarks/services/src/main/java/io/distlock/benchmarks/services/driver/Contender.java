@@ -33,7 +33,7 @@ final class Contender {
     private long placed;
 
     /** Starts the JVM without waiting for its services. */
-    Contender(String name, int firstPort, PostgresNode server, String schema, Network network)
+    Contender(String name, int firstPort, PostgresNode server, String schema, Network network, List<String> jvmOptions)
             throws IOException, SQLException {
         this.name = name;
         this.books = Books.create(server, name, schema);
@@ -41,6 +41,7 @@ final class Contender {
         String classPath = Files.readString(Path.of(seata ? "seata.class-path" : "distlock.class-path"));
         List<String> command = new ArrayList<>(List.of("java"));
         command.addAll(new Scanner(Settings.text("CONTENDER_OPTS", "")).tokens().toList());
+        command.addAll(jvmOptions);
         command.addAll(
                 List.of("-cp", classPath.strip(), seata ? SEATA : name.startsWith("manual") ? MANUAL : DISTLOCK));
         String databases = server.jdbcUrl(name + "_")

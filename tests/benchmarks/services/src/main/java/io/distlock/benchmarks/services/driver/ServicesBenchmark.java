@@ -20,10 +20,19 @@ public final class ServicesBenchmark {
     private static final Duration WARM_UP_SECOND = Duration.ofSeconds(1);
 
     /** Two delays that are long enough to hide all other variation in the time of an order. */
-    private static final Duration SHORT_DELAY = Duration.ofMillis(2);
+    private static final Duration SHORT_DELAY = Duration.ofMillis(20);
 
-    private static final Duration LONG_DELAY = Duration.ofMillis(12);
-    private static final int DELAYED_ORDERS = 20;
+    private static final Duration LONG_DELAY = Duration.ofMillis(70);
+    private static final int DELAYED_ORDERS = 7;
+    private static final int WARM_UP_ORDERS = 50;
+
+    /** At long delays, HikariCP would add a round trip to validate most connections that it lends. */
+    private static final String NO_IDLE_VALIDATION = "-Dcom.zaxxer.hikari.aliveBypassWindowMs=600000";
+
+    private interface Phase {
+
+        void run(List<Contender> contenders, Network network, PostgresNode server) throws Exception;
+    }
 
     private final Settings settings = Settings.fromEnvironment();
     private final Results results = new Results(settings);
@@ -40,22 +49,13 @@ public final class ServicesBenchmark {
 
     private void run(String schema) throws Exception {
         for (Duration latency : settings.latencies()) {
-            List<Contender> contenders = new ArrayList<>();
-            try (PostgresNode server = startPostgres();
-                    Network network = new Network(latency)) {
-                try {
-                    for (String name : settings.contenders()) {
-                        contenders.add(new Contender(name, nextPort, server, schema, network));
-                        nextPort += 10;
-                    }
-                    compare(contenders, network, server);
-                } finally {
-                    for (Contender contender : contenders) {
-                        contender.stop();
-                    }
-                }
-            }
+            deploy(schema, latency, List.of(), this::compare);
         }
+        deploy(schema, SHORT_DELAY, List.of(NO_IDLE_VALIDATION), (contenders, network, server) -> {
+            for (Contender contender : contenders) {
+                countRoundTrips(contender, network);
+            }
+        });
         List<String> lines = new ArrayList<>(results.tables());
         lines.addAll(statements);
         lines.forEach(System.out::println);
@@ -63,11 +63,33 @@ public final class ServicesBenchmark {
         System.out.println("The books balance.");
     }
 
-    private void compare(List<Contender> contenders, Network network, PostgresNode server) throws Exception {
-        network.delay(Duration.ZERO);
-        for (Contender contender : contenders) {
-            contender.awaitStart();
+    /** Runs a phase on new databases and processes. */
+    private void deploy(String schema, Duration latency, List<String> jvmOptions, Phase phase) throws Exception {
+        List<Contender> contenders = new ArrayList<>();
+        try (PostgresNode server = startPostgres();
+                Network network = new Network(latency)) {
+            try {
+                network.delay(Duration.ZERO);
+                for (String name : settings.contenders()) {
+                    contenders.add(new Contender(name, nextPort, server, schema, network, jvmOptions));
+                    nextPort += 10;
+                }
+                for (Contender contender : contenders) {
+                    contender.awaitStart();
+                }
+                phase.run(contenders, network, server);
+                for (Contender contender : contenders) {
+                    contender.audit();
+                }
+            } finally {
+                for (Contender contender : contenders) {
+                    contender.stop();
+                }
+            }
         }
+    }
+
+    private void compare(List<Contender> contenders, Network network, PostgresNode server) throws Exception {
         for (Contender contender : contenders) {
             warmUp(contender, network);
         }
@@ -75,16 +97,8 @@ public final class ServicesBenchmark {
         for (int round = 1; round <= settings.rounds(); round++) {
             measure(contenders, network, round);
         }
-        if (!network.latency().isZero()) {
-            for (Contender contender : contenders) {
-                countRoundTrips(contender, network);
-            }
-        }
         if (Settings.isSet("COUNT") && statements.isEmpty()) {
             statements.addAll(new StatementCounts(server, POSTGRES_LOG).table(contenders));
-        }
-        for (Contender contender : contenders) {
-            contender.audit();
         }
     }
 
@@ -143,16 +157,24 @@ public final class ServicesBenchmark {
 
     /** Each round trip that an order waits for adds the delay once. */
     private void countRoundTrips(Contender contender, Network network) throws Exception {
+        contender.run(Workload.DISTINCT_ROWS.lasting(WARM_UP_SECOND)); // opens the connections
+        contender.placeOrders(WARM_UP_ORDERS, false);
         network.delay(SHORT_DELAY);
-        long fast = contender.placeOrders(DELAYED_ORDERS, false).nanos();
+        long fast = nanosOfFastestOrder(contender);
         network.delay(LONG_DELAY);
-        long slow = contender.placeOrders(DELAYED_ORDERS, false).nanos();
-        network.delay(network.latency());
+        long slow = nanosOfFastestOrder(contender);
+        network.delay(Duration.ZERO);
         results.addRoundTrips(
                 contender.name(),
-                (double) (slow - fast)
-                        / DELAYED_ORDERS
-                        / (double) LONG_DELAY.minus(SHORT_DELAY).toNanos());
+                (double) (slow - fast) / (double) LONG_DELAY.minus(SHORT_DELAY).toNanos());
+    }
+
+    private static long nanosOfFastestOrder(Contender contender) throws Exception {
+        long fastest = Long.MAX_VALUE;
+        for (int order = 0; order < DELAYED_ORDERS; order++) {
+            fastest = Math.min(fastest, contender.placeOrders(1, false).nanos());
+        }
+        return fastest;
     }
 
     private static PostgresNode startPostgres() {
