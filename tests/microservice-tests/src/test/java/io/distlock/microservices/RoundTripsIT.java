@@ -82,7 +82,7 @@ class RoundTripsIT {
     }
 
     @Test
-    void messageOfTheInitiatorAddsOneStatement() throws Exception {
+    void messageOfTheInitiatorAddsTwoStatements() throws Exception {
         Runnable send = () -> order.getBean(TransactionalMessages.class).send(KafkaMessage.of("orders", "placed"));
 
         assertThat(roundTripsOf("/xa", send))
@@ -91,6 +91,7 @@ class RoundTripsIT {
                         "BEGIN SHOW SET",
                         "INSERT",
                         "PREPARE",
+                        "SELECT", // the settings of the session
                         "INSERT", // the message
                         "SELECT INSERT COMMIT",
                         "COMMIT");

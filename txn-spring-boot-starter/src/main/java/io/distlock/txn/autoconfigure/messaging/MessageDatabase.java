@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.DatabaseLocation;
-import io.distlock.jdbc.DriverConnection;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
@@ -16,10 +15,9 @@ import io.distlock.txn.messaging.MessageTables;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.OutboxTable;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -49,7 +47,7 @@ final class MessageDatabase implements AutoCloseable {
     private final Duration timeout;
     private final ConfigurableListableBeanFactory beans;
     private volatile @Nullable DatabaseLocation location;
-    private volatile boolean commitsDurably;
+    private volatile @Nullable String role;
 
     MessageDatabase(
             TransactionalMessagesProperties properties,
@@ -133,16 +131,17 @@ final class MessageDatabase implements AutoCloseable {
         return locationOf(connection).equals(known != null ? known : location());
     }
 
-    /** Whether an ordinary commit survives a crash. Known after {@link #namesOn}. */
-    boolean commitsDurably() {
-        return commitsDurably;
+    /** Whether a connection commits durably, and with the role of the relay. Call {@link #namesOn} first. Runs a query. */
+    boolean isWritableThrough(Connection connection) throws SQLException {
+        WriteSettings session = WriteSettings.of(connection);
+        return session.commitsDurably() && Objects.equals(session.role(), role);
     }
 
     /** Reads the location again, because a failover can change it. */
     DatabaseLocation location() throws SQLException {
         try (Connection connection = own().getConnection()) {
             DatabaseLocation current = locationOf(connection);
-            commitsDurably = !commitsAsynchronously(connection);
+            role = WriteSettings.of(connection).role();
             location = current;
             return current;
         }
@@ -161,17 +160,6 @@ final class MessageDatabase implements AutoCloseable {
     /** Returns where a connection would store messages. */
     static DatabaseLocation locationOf(Connection connection) throws SQLException {
         return DatabaseLocation.of(connection, TABLE);
-    }
-
-    /** Druid's wall filter rejects {@code current_setting}. */
-    private static boolean commitsAsynchronously(Connection connection) throws SQLException {
-        if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
-            return false;
-        }
-        try (Statement statement = DriverConnection.of(connection).createStatement();
-                ResultSet row = statement.executeQuery("SHOW synchronous_commit")) {
-            return row.next() && row.getString(1).equals("off");
-        }
     }
 
     private static DataSource unwrap(DataSource dataSource) {

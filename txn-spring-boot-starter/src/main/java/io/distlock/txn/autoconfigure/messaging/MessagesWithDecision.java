@@ -63,8 +63,8 @@ final class MessagesWithDecision implements JoinedResource {
             return; // the application has ended the transaction, so the rows would commit before the decision
         }
         Optional<UnaryOperator<String>> names = database.namesOn(connection);
-        // A separate branch needs a decision record, whose write makes the commit durable.
-        if (names.isPresent() && database.commitsDurably()) {
+        // Otherwise, a separate branch uses the relay's privileges, and its decision record makes the commit durable.
+        if (names.isPresent() && database.isWritableThrough(connection)) {
             delivery = messages.moveTo(connection, names.get());
         }
     }

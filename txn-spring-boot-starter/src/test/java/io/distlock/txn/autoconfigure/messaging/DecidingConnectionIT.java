@@ -135,20 +135,60 @@ class DecidingConnectionIT {
     void workIsDurableBeforeItsMessageIsSent(String mode) {
         database.jdbc()
                 .execute(
-                        """
-                        DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET synchronous_commit = off', current_database()); END $$;
-                        CREATE FUNCTION note_setting() RETURNS trigger LANGUAGE plpgsql
-                          AS $$ BEGIN UPDATE purchase SET name = current_setting('synchronous_commit'); RETURN NULL; END $$""");
+                        "DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET synchronous_commit = off', current_database()); END $$");
         instance(mode).run(context -> {
-            database.jdbc()
-                    .execute("CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON purchase INITIALLY DEFERRED"
-                            + " FOR EACH ROW EXECUTE FUNCTION note_setting()");
+            noteSettingAtCommit();
 
             send(context, "durable", () -> context.getBean(JdbcTemplate.class)
                     .update("INSERT INTO purchase VALUES ('')"));
 
             assertThat(purchases()).containsExactly("on");
         });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void roleOfTheWorkNeedsNoPrivilegeOnTheMessageTables(String mode) {
+        database.jdbc().execute("ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO pg_monitor");
+        instance(mode).run(context -> {
+            database.jdbc().execute("REVOKE ALL ON distlock_txn_branch, distlock_txn_message FROM pg_monitor");
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            send(context, "role", () -> {
+                jdbc.execute("SET LOCAL ROLE pg_monitor");
+                jdbc.update("INSERT INTO purchase VALUES ('role')");
+            });
+
+            assertThat(purchases()).containsExactly("role");
+            assertSent("role");
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void workThatCommitsAsynchronouslyIsDurableBeforeItsMessageIsSent(String mode) {
+        instance(mode).run(context -> {
+            noteSettingAtCommit();
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+            send(context, "durable", () -> {
+                jdbc.execute("SET LOCAL synchronous_commit = off");
+                jdbc.update("INSERT INTO purchase VALUES ('')");
+            });
+
+            assertThat(purchases()).containsExactly("on");
+        });
+    }
+
+    /** Replaces the name of each purchase with the {@code synchronous_commit} of its commit. */
+    private void noteSettingAtCommit() {
+        database.jdbc()
+                .execute(
+                        """
+                        CREATE FUNCTION note_setting() RETURNS trigger LANGUAGE plpgsql
+                          AS $$ BEGIN UPDATE purchase SET name = current_setting('synchronous_commit'); RETURN NULL; END $$;
+                        CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON purchase INITIALLY DEFERRED
+                          FOR EACH ROW EXECUTE FUNCTION note_setting()""");
     }
 
     private ApplicationContextRunner instance(String mode) {

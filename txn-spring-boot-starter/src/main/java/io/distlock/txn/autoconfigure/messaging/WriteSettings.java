@@ -1,0 +1,35 @@
+package io.distlock.txn.autoconfigure.messaging;
+
+import io.distlock.jdbc.DriverConnection;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a database session that decide whether its transaction can store messages.
+ *
+ * @param role as selected with {@code SET ROLE}
+ * @param commitsDurably whether an ordinary commit survives a crash, as far as the session decides that
+ */
+record WriteSettings(@Nullable String role, boolean commitsDurably) {
+
+    static WriteSettings of(Connection connection) throws SQLException {
+        return switch (connection.getMetaData().getDatabaseProductName()) {
+            case "PostgreSQL" ->
+                query(connection, "SELECT current_setting('role'), current_setting('synchronous_commit') <> 'off'");
+            case "MySQL", "MariaDB" -> query(connection, "SELECT CURRENT_ROLE(), TRUE");
+            default -> new WriteSettings(null, true);
+        };
+    }
+
+    /** Bypasses the pool, because Druid's wall filter rejects {@code current_setting}. */
+    private static WriteSettings query(Connection connection, String sql) throws SQLException {
+        try (Statement statement = DriverConnection.of(connection).createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return new WriteSettings(row.getString(1), row.getBoolean(2));
+        }
+    }
+}
