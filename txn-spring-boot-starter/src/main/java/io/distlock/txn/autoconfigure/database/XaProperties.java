@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.database;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -26,13 +27,4 @@ public record XaProperties(
         @DefaultValue("true") boolean startupChecks,
         @DefaultValue Set<String> nonXaDataSources,
         @DefaultValue("4") int sessions,
-        @DefaultValue Jms jms) {
-
-    /**
-     * Settings of the pool of JMS connections.
-     *
-     * @param maxConnections How many connections to the broker are opened.
-     * @param maxSessionsPerConnection Maximum number of sessions per connection. Each transaction needs one.
-     */
-    public record Jms(@DefaultValue("1") int maxConnections, @DefaultValue("500") int maxSessionsPerConnection) {}
-}
+        @DefaultValue @NestedConfigurationProperty XaJmsProperties jms) {}
