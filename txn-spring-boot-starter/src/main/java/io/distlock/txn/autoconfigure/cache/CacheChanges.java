@@ -230,15 +230,6 @@ final class CacheChanges implements JoinedResource {
     }
 
     @Override
-    public void suspend() {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public void flush() {}
-
-    @Override
     public void ending() {
         hasWritten = thread.mayHaveWritten();
         changes.removeIf(change -> change.isCancelled || (change.kind == Kind.FILL && !hasWritten));

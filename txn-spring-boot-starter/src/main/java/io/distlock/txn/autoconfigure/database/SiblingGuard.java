@@ -92,16 +92,4 @@ public final class SiblingGuard implements JoinedResource {
         hasChecked = true;
         return found.branches();
     }
-
-    @Override
-    public void suspend() {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void ending() {}
 }

@@ -4,13 +4,13 @@ package io.distlock.txn.autoconfigure.manager;
 public interface JoinedResource {
 
     /** The thread goes on outside of the transaction. */
-    void suspend();
+    default void suspend() {}
 
     /** The thread goes on with the transaction. */
-    void resume();
+    default void resume() {}
 
     /** Brings what is still to be written to the database, so that what is wrong shows before anybody prepares. */
-    void flush();
+    default void flush() {}
 
     /** Whether the thread works in a local transaction with {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} right now. */
     default boolean isBypassed() {
@@ -24,7 +24,7 @@ public interface JoinedResource {
     default void beforeCompletion() {}
 
     /** The transaction is about to end on this thread, one way or the other. */
-    void ending();
+    default void ending() {}
 
     /** Follows {@link #ending} if the transaction can still commit. The application's work is complete, and holds all its locks. */
     default void beforeVotes() {}

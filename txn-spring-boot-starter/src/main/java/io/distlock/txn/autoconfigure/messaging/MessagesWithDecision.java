@@ -46,18 +46,6 @@ final class MessagesWithDecision implements JoinedResource {
         delivery.ifPresent(Runnable::run);
     }
 
-    @Override
-    public void suspend() {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void ending() {}
-
     private void write(Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             return; // the application has ended the transaction, so the rows would commit before the decision
