@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ final class FencedTransactions {
 
     /** The SQL states of a missing privilege or function, and of an unsupported RETURNING clause. SQL filters report none. */
     private static final Pattern MARK_REJECTED = Pattern.compile("42501|42883|0A000|null");
+
+    /** The SQL state of any statement after a failed one. */
+    private static final Pattern ABORTED = Pattern.compile("25P02");
 
     /** To be run after the method. Throws unless the transaction still has the row's write. */
     @FunctionalInterface
@@ -162,7 +166,7 @@ final class FencedTransactions {
             if (mark.isPresent() && mark.get().isPresent()) {
                 return;
             }
-            if (rows.find(connection, branch)
+            if (rowAfterWork(connection, branch)
                     .filter(row -> row.state() == state)
                     .isEmpty()) {
                 throw new IllegalStateException(
@@ -170,5 +174,20 @@ final class FencedTransactions {
                                 .formatted(branch, state));
             }
         };
+    }
+
+    private Optional<BranchRow> rowAfterWork(Connection connection, BranchId branch) {
+        try {
+            return rows.find(connection, branch);
+        } catch (LocalTransactionException e) {
+            if (!hasState(e, ABORTED)) {
+                throw e;
+            }
+            throw new LocalTransactionException(
+                    ("The method of branch %s has ignored a SQL error, after which PostgreSQL can only roll back. Let the exception"
+                                    + " propagate, or run that statement under a savepoint")
+                            .formatted(branch),
+                    Objects.requireNonNull(e.getCause()));
+        }
     }
 }

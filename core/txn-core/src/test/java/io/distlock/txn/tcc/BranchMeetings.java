@@ -201,7 +201,12 @@ abstract class BranchMeetings {
     void tryThatSwallowsAnErrorOfTheDatabaseIsNotPrepared() throws Exception {
         swallowAt = "try";
 
-        assertThatThrownBy(this::attempt).isInstanceOfAny(LocalTransactionException.class, IllegalStateException.class);
+        assertThatThrownBy(this::attempt)
+                .isInstanceOfAny(LocalTransactionException.class, IllegalStateException.class)
+                .hasMessageContaining(
+                        server().platform().equals("postgresql")
+                                ? "ignored a SQL error"
+                                : "ended the local transaction");
 
         assertThat(steps()).isEmpty();
         assertThat(database.stateOf(branch)).isEmpty();

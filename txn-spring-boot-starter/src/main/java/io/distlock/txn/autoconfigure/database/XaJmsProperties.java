@@ -2,7 +2,8 @@ package io.distlock.txn.autoconfigure.database;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-// Not nested in XaProperties: the Javadoc tool of JDK 17 crashes on a link to an undocumented record that has nested types.
+// Not nested in XaProperties: the Javadoc tool of JDK 17 crashes on a link to an undocumented record that has nested
+// types.
 /**
  * Settings of the pool of JMS connections.
  *
