@@ -4,6 +4,7 @@ import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
@@ -38,6 +39,7 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -431,9 +433,24 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             rollback(); // nothing was sent that could commit
             return new LocalResult.RolledBack(e);
         }
-        LocalResult result = commitReal();
+        LocalResult result = commitDecision();
         carrier.settled(decisions, decision.transaction());
         return result;
+    }
+
+    private LocalResult commitDecision() {
+        if (!exposesConnection) {
+            manager.lenient()
+                    .report(
+                            LogFactory.getLog(LocalTransactionBranch.class),
+                            "Transaction manager '%s' does not expose its JDBC connection, so the decision is not stored with its work and a crash can split a transaction."
+                                    .formatted(name()),
+                            "Set a JpaVendorAdapter on the entity manager factory.");
+            return commitReal();
+        }
+        Connection connection = DataSourceUtils.getConnection(manager.dataSource());
+        DataSourceUtils.releaseConnection(connection, manager.dataSource()); // it stays open until the transaction ends
+        return commitReal(new ReplicationCheck(connection));
     }
 
     private TransactionMark mark(DecisionCarrier carrier) {
@@ -459,9 +476,9 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         }
     }
 
-    private LocalResult commitReal() {
+    private LocalResult commitReal(TransactionSynchronization... checks) {
         try {
-            end(true);
+            end(true, checks);
             return new LocalResult.Committed();
         } catch (RuntimeException e) {
             if (e instanceof UnexpectedRollbackException || SqlFailure.causeMeansRollback(e)) {
@@ -471,9 +488,9 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         }
     }
 
-    private void end(boolean commit) {
+    private void end(boolean commit, TransactionSynchronization... checks) {
         try {
-            manager.end(Objects.requireNonNull(real), commit);
+            manager.end(Objects.requireNonNull(real), commit, checks);
         } finally {
             HibernateSessions.disconnectIdle();
             leave.run();

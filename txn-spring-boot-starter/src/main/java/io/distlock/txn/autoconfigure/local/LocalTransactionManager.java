@@ -5,11 +5,13 @@ import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -38,11 +40,12 @@ record LocalTransactionManager(
         }
     }
 
-    /** Ends such a transaction. */
-    void end(TransactionStatus status, boolean commit) {
+    /** Ends such a transaction, and notifies only the given synchronizations. */
+    void end(TransactionStatus status, boolean commit, TransactionSynchronization... synchronizations) {
         SavedSynchronizations ours = SavedSynchronizations.save();
         if (status instanceof DefaultTransactionStatus own && own.isNewSynchronization()) {
             TransactionSynchronizationManager.initSynchronization(); // which it is going to trigger and to clear
+            Stream.of(synchronizations).forEach(TransactionSynchronizationManager::registerSynchronization);
         }
         try {
             if (commit) {

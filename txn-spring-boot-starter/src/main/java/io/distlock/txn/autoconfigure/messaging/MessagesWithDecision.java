@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.engine.AdoptingTransaction;
@@ -47,7 +48,7 @@ final class MessagesWithDecision implements JoinedResource {
     }
 
     private void write(Connection connection) throws SQLException {
-        if (connection.getAutoCommit()) {
+        if (DriverConnection.of(connection).getAutoCommit()) {
             return; // the application has ended the transaction, so the rows would commit before the decision
         }
         Optional<UnaryOperator<String>> names = database.namesOn(connection);

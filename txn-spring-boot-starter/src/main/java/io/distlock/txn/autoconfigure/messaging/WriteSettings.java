@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.DriverConnection;
+import io.distlock.jdbc.SynchronousStandby;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,14 +12,18 @@ import org.jspecify.annotations.Nullable;
  * The settings of a database session that decide whether its transaction can store messages.
  *
  * @param role as selected with {@code SET ROLE}
- * @param commitsDurably whether an ordinary commit survives a crash, as far as the session decides that
+ * @param commitsDurably whether an ordinary commit is as safe as one with a decision record
  */
 record WriteSettings(@Nullable String role, boolean commitsDurably) {
 
+    /** An ordinary commit also succeeds if its wait for a synchronous standby is cancelled. */
+    private static final String POSTGRES =
+            "SELECT current_setting('role'), current_setting('synchronous_commit') <> 'off' AND NOT (%s)"
+                    .formatted(SynchronousStandby.IS_CONFIGURED);
+
     static WriteSettings of(Connection connection) throws SQLException {
         return switch (connection.getMetaData().getDatabaseProductName()) {
-            case "PostgreSQL" ->
-                query(connection, "SELECT current_setting('role'), current_setting('synchronous_commit') <> 'off'");
+            case "PostgreSQL" -> query(connection, POSTGRES);
             case "MySQL", "MariaDB" -> query(connection, "SELECT CURRENT_ROLE(), TRUE");
             default -> new WriteSettings(null, true);
         };

@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.SqlFailure;
-import io.distlock.jdbc.SynchronousStandby;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.tcc.LocalTransactionException;
 import io.distlock.txn.tcc.VerifiedTransactions;
@@ -15,7 +15,6 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -126,25 +125,6 @@ final class SpringLocalTransactions implements VerifiedTransactions {
             manager.rollback(status);
         } catch (RuntimeException e) {
             cause.addSuppressed(e);
-        }
-    }
-
-    /** Fails a commit whose wait for a synchronous standby was cancelled. */
-    private static final class ReplicationCheck implements TransactionSynchronization {
-
-        private final Connection connection;
-
-        ReplicationCheck(Connection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public void afterCommit() {
-            try {
-                SynchronousStandby.requireConfirmed(connection);
-            } catch (SQLException e) {
-                throw new LocalTransactionException(String.valueOf(e.getMessage()), e);
-            }
         }
     }
 }

@@ -8,24 +8,32 @@ import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import jakarta.persistence.EntityManagerFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.hibernate.jpa.HibernatePersistenceProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.postgresql.jdbc.PgConnection;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -36,10 +44,11 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.support.TransactionOperations;
 
-/** The initiator's messages follow the outcome, whatever the application has done to the connection that would store them. */
+/** Messages and participants follow the outcome, whatever has happened to the connection whose commit decides it. */
 class DecidingConnectionIT {
 
     private static final String LOCAL = "distlock.txn.xa.enabled=false";
+    private static final String WAITING_FOR_STANDBY = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
 
     private static DatabaseServer server;
 
@@ -81,7 +90,8 @@ class DecidingConnectionIT {
     }
 
     @Test
-    void messageIsSentIfTheManagerDoesNotExposeItsConnection() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void messageIsSentIfTheManagerDoesNotExposeItsConnection(CapturedOutput output) {
         instance(LOCAL)
                 .withPropertyValues("spring.datasource.hikari.auto-commit=false")
                 .withUserConfiguration(JpaWithoutDialect.class)
@@ -93,6 +103,7 @@ class DecidingConnectionIT {
 
                     assertThat(purchases()).containsExactly("committed");
                     assertSent("committed");
+                    assertThat(output).contains("Set a JpaVendorAdapter");
                 });
     }
 
@@ -180,6 +191,106 @@ class DecidingConnectionIT {
         });
     }
 
+    @Test
+    void messageIsNotSentIfTheWorkHasRestoredAutoCommitOnTheDriversConnection() {
+        instance(LOCAL).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            ConnectionCallback<Boolean> legacyCleanUp = connection -> {
+                PgConnection driver = connection.unwrap(PgConnection.class);
+                driver.rollback();
+                driver.setAutoCommit(true);
+                return true;
+            };
+
+            assertThatException()
+                    .isThrownBy(() -> send(context, "rolled-back", () -> {
+                        jdbc.update("INSERT INTO purchase VALUES ('rolled-back')");
+                        jdbc.execute(legacyCleanUp);
+                    }));
+
+            assertNothingWasSent();
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void messageIsNotSentIfTheWaitForTheSynchronousStandbyIsCancelled(String mode) {
+        instance(mode).withPropertyValues("distlock.txn.messages.ordered=false").run(context -> {
+            FutureTask<Boolean> purchase = new FutureTask<>(() -> {
+                send(context, "unreplicated", () -> insertPurchase(context));
+                return true;
+            });
+
+            withoutStandby(
+                    purchase, purchase::isDone, () -> assertThat(purchase).failsWithin(Duration.ZERO));
+
+            assertThat(broker.topics).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("modes")
+    void participantDoesNotCommitUntilTheSynchronousStandbyHasTheDecision(String mode) {
+        RecordingParticipant stock = new RecordingParticipant("stock");
+        instance(mode)
+                .withPropertyValues("distlock.txn.recovery.interval=1h")
+                .withBean(RecordingParticipant.class, () -> stock)
+                .run(context -> {
+                    FutureTask<Boolean> purchase = new FutureTask<>(() -> {
+                        inTransaction(context, () -> {
+                            insertPurchase(context);
+                            stock.work(context.getBean(TransactionCoordinator.class));
+                        });
+                        return true;
+                    });
+                    Callable<Boolean> hasReacted =
+                            () -> purchase.isDone() || (!purchases().isEmpty() && isWaitingForStandby());
+
+                    withoutStandby(
+                            purchase, hasReacted, () -> assertThat(stock.calls).containsExactly("prepare"));
+
+                    await().atMost(TestTimeout.LIMIT).until(() -> stock.calls.contains("commit"));
+                });
+    }
+
+    /** Runs the task while a required standby is absent, cancels all waits for it until the condition holds, and then runs the check. */
+    private void withoutStandby(FutureTask<?> task, Callable<Boolean> condition, Runnable check) {
+        try {
+            requireStandby("absent");
+            new Thread(task, "purchase").start();
+            await().atMost(TestTimeout.LIMIT).until(() -> {
+                if (condition.call()) {
+                    return true;
+                }
+                database.jdbc().execute("SELECT pg_cancel_backend(pid) " + WAITING_FOR_STANDBY);
+                return false;
+            });
+            check.run();
+        } finally {
+            requireStandby("");
+        }
+    }
+
+    /** Commits follow the setting once the checkpointer has read it. */
+    private void requireStandby(String name) {
+        JdbcTemplate admin = database.jdbc();
+        admin.execute("ALTER SYSTEM SET synchronous_standby_names = '%s'".formatted(name));
+        admin.execute("SELECT pg_reload_conf()");
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> name.equals(admin.queryForObject("SHOW synchronous_standby_names", String.class)));
+        admin.execute("CHECKPOINT");
+    }
+
+    private boolean isWaitingForStandby() {
+        return !database.jdbc()
+                .queryForList("SELECT pid " + WAITING_FOR_STANDBY)
+                .isEmpty();
+    }
+
+    private static void insertPurchase(ApplicationContext context) {
+        context.getBean(JdbcTemplate.class).update("INSERT INTO purchase VALUES ('')");
+    }
+
     /** Replaces the name of each purchase with the {@code synchronous_commit} of its commit. */
     private void noteSettingAtCommit() {
         database.jdbc()
@@ -199,10 +310,14 @@ class DecidingConnectionIT {
     }
 
     private static void send(ApplicationContext context, String topic, Runnable work) throws Exception {
-        Runnable local = () -> context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
+        inTransaction(context, () -> {
             context.getBean(TransactionalMessages.class).send(KafkaMessage.of(topic, ""));
             work.run();
         });
+    }
+
+    private static void inTransaction(ApplicationContext context, Runnable work) throws Exception {
+        Runnable local = () -> context.getBean(TransactionOperations.class).executeWithoutResult(status -> work.run());
         context.getBean(TransactionCoordinator.class)
                 .execute(TransactionOptions.of("purchase").withTimeout(TestTimeout.LIMIT), Executors.callable(local));
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionId;
@@ -85,7 +86,8 @@ final class Rides {
     }
 
     private static void requireOpenTransaction(Connection connection, TransactionId transaction) throws SQLException {
-        if (connection.getAutoCommit()) {
+        // A pool can cache the mode, and miss a change through the driver.
+        if (DriverConnection.of(connection).getAutoCommit()) {
             throw new IllegalStateException(
                     "COMMIT of %s must be recorded inside the transaction of its initiator; this connection is in auto-commit mode"
                             .formatted(transaction));
