@@ -63,6 +63,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     private final IdentityHashMap<TransactionStatus, Integer> branchesAtSavepoint = new IdentityHashMap<>();
     private final Set<TransactionStatus> apart = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The branches of other managers that have begun a status on behalf of this one. */
+    private final IdentityHashMap<TransactionStatus, LocalTransactionBranch> owners = new IdentityHashMap<>();
+
     private @Nullable TransactionStatus real;
     private @Nullable TransactionStatus suspension;
     private @Nullable SuspendedResources suspended;
@@ -93,6 +97,12 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             return manager.delegate().getTransaction(definition); // belongs to the one that is apart
         }
         if (real == null) {
+            Optional<LocalTransactionBranch> owner = ownerOfConnection(definition);
+            if (owner.isPresent()) {
+                TransactionStatus status = owner.get().begin(definition);
+                owners.put(status, owner.get());
+                return status;
+            }
             SuspendedResources.endIdleSessions();
         }
         HibernateSessions.disconnectIdle();
@@ -123,6 +133,11 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     }
 
     void end(TransactionStatus status, boolean commit) {
+        LocalTransactionBranch owner = owners.remove(status);
+        if (owner != null) {
+            owner.end(status, commit);
+            return;
+        }
         TransactionStatus outer = sameMethod.remove(status);
         if (outer != null
                 && status instanceof AbstractTransactionStatus own
@@ -152,6 +167,26 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             apart.remove(status);
             HibernateSessions.disconnectIdle();
         }
+    }
+
+    /**
+     * Spring binds one connection per data source, so a JDBC manager works in the transaction that another manager has begun there. A second
+     * transaction would hide or end the first. Only independent work stays with this manager, if it can suspend the other's transaction.
+     */
+    private Optional<LocalTransactionBranch> ownerOfConnection(TransactionDefinition definition) {
+        if (!manager.isJdbc()) {
+            return Optional.empty();
+        }
+        boolean isIndependent = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+        for (JoinedResource resource : distributed.joined()) {
+            if (resource instanceof LocalTransactionBranch other
+                    && other.real != null
+                    && other.exposesConnection
+                    && other.manager.dataSource().equals(manager.dataSource())) {
+                return isIndependent && other.manager.isJdbc() ? Optional.empty() : Optional.of(other);
+            }
+        }
+        return Optional.empty();
     }
 
     private void warnOfRemainingBranches(TransactionStatus nested) {

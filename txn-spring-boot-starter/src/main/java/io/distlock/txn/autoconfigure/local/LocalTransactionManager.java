@@ -7,6 +7,7 @@ import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -29,6 +30,11 @@ record LocalTransactionManager(
         Supplier<LockWaitLimit> lockWait,
         StrictMode strict,
         StrictMode lenient) {
+
+    /** Whether it manages nothing but a JDBC connection. */
+    boolean isJdbc() {
+        return delegate instanceof DataSourceTransactionManager;
+    }
 
     /** Begins a transaction of its own, which owns no synchronization. */
     TransactionStatus begin(TransactionDefinition definition) {
