@@ -170,23 +170,28 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     }
 
     /**
-     * Spring binds one connection per data source, so a JDBC manager works in the transaction that another manager has begun there. A second
-     * transaction would hide or end the first. Only independent work stays with this manager, if it can suspend the other's transaction.
+     * Spring binds one connection per data source, so a manager works in the transaction that another has begun there, if it can use that. A
+     * second transaction would hide or end the first. Only independent work stays with this manager, if it can suspend the other's transaction.
      */
     private Optional<LocalTransactionBranch> ownerOfConnection(TransactionDefinition definition) {
-        if (!manager.isJdbc()) {
-            return Optional.empty();
-        }
         boolean isIndependent = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
-        for (JoinedResource resource : distributed.joined()) {
-            if (resource instanceof LocalTransactionBranch other
-                    && other.real != null
-                    && other.exposesConnection
-                    && other.manager.dataSource().equals(manager.dataSource())) {
-                return isIndependent && other.manager.isJdbc() ? Optional.empty() : Optional.of(other);
+        for (LocalTransactionBranch other : othersOfDataSource()) {
+            if (other.real != null && manager.hasResourceOf(other.manager)) {
+                return isIndependent ? Optional.empty() : Optional.of(other);
+            }
+            if (manager.isJdbc() && other.real != null && other.exposesConnection) {
+                return Optional.of(other);
             }
         }
         return Optional.empty();
+    }
+
+    private List<LocalTransactionBranch> othersOfDataSource() {
+        return distributed.joined().stream()
+                .filter(LocalTransactionBranch.class::isInstance)
+                .map(LocalTransactionBranch.class::cast)
+                .filter(other -> other != this && other.manager.dataSource().equals(manager.dataSource()))
+                .toList();
     }
 
     private void warnOfRemainingBranches(TransactionStatus nested) {

@@ -12,6 +12,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -34,6 +35,13 @@ record LocalTransactionManager(
     /** Whether it manages nothing but a JDBC connection. */
     boolean isJdbc() {
         return delegate instanceof DataSourceTransactionManager;
+    }
+
+    /** Whether each sees the transactions of the other, and can suspend them. */
+    boolean hasResourceOf(LocalTransactionManager other) {
+        return delegate instanceof ResourceTransactionManager own
+                && other.delegate instanceof ResourceTransactionManager others
+                && own.getResourceFactory().equals(others.getResourceFactory());
     }
 
     /** Begins a transaction of its own, which owns no synchronization. */

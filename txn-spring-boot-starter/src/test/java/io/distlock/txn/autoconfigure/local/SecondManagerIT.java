@@ -97,6 +97,19 @@ class SecondManagerIT {
     }
 
     @Test
+    void writesAroundAReadOfASecondJpaManagerCommit() {
+        instance().run(context -> {
+            distributed(context, () -> {
+                write(context, "jpa", "before");
+                read(context, "secondJpa");
+                write(context, "jpa", "after");
+            });
+
+            assertThat(purchases()).containsExactlyInAnyOrder("before", "after");
+        });
+    }
+
+    @Test
     void jpaManagerCannotFollowAJdbcManager() {
         instance().run(context -> {
             assertThatException()
@@ -153,6 +166,11 @@ class SecondManagerIT {
         @Bean
         @Primary
         JpaTransactionManager jpa(EntityManagerFactory factory) {
+            return new JpaTransactionManager(factory);
+        }
+
+        @Bean
+        JpaTransactionManager secondJpa(EntityManagerFactory factory) {
             return new JpaTransactionManager(factory);
         }
 
