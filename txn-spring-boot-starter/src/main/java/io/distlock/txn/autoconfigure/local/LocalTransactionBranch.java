@@ -103,6 +103,11 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 owners.put(status, owner.get());
                 return status;
             }
+        }
+        if (isInIndependentWorkOfAnother()) {
+            return manager.delegate().getTransaction(definition);
+        }
+        if (real == null) {
             SuspendedResources.endIdleSessions();
         }
         HibernateSessions.disconnectIdle();
@@ -179,11 +184,24 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             if (other.real != null && manager.hasResourceOf(other.manager)) {
                 return isIndependent ? Optional.empty() : Optional.of(other);
             }
-            if (manager.isJdbc() && other.real != null && other.exposesConnection) {
+            if (manager.isJdbc() && other.hasBoundConnection()) {
                 return Optional.of(other);
             }
         }
         return Optional.empty();
+    }
+
+    private boolean hasBoundConnection() {
+        return real != null
+                ? exposesConnection
+                : apart.stream().anyMatch(TransactionStatus::isNewTransaction)
+                        && TransactionSynchronizationManager.hasResource(manager.dataSource());
+    }
+
+    /** An open transaction of this manager stays in use if the other manager cannot suspend it. */
+    private boolean isInIndependentWorkOfAnother() {
+        return othersOfDataSource().stream()
+                .anyMatch(other -> other.isBypassed() && (real == null || manager.hasResourceOf(other.manager)));
     }
 
     private List<LocalTransactionBranch> othersOfDataSource() {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -93,6 +94,64 @@ class SecondManagerIT {
                     .withMessage("sold out");
 
             assertThat(purchases()).containsExactly("independent");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jpa, second, PROPAGATION_REQUIRES_NEW",
+        "jdbc, second, PROPAGATION_REQUIRES_NEW",
+        "jdbc, second, PROPAGATION_NOT_SUPPORTED",
+        "jdbc, jpa, PROPAGATION_NOT_SUPPORTED"
+    })
+    void independentWorkIncludesThatOfAnotherManager(String outer, String inner, String propagation) {
+        instance().run(context -> {
+            TransactionTemplate independent = template(context, outer);
+            independent.setPropagationBehaviorName(propagation);
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> distributed(context, () -> {
+                        independent.executeWithoutResult(status -> write(context, inner, "independent"));
+                        write(context, inner, "rolled-back");
+                        throw new IllegalStateException("sold out");
+                    }))
+                    .withMessage("sold out");
+
+            assertThat(purchases()).containsExactly("independent");
+        });
+    }
+
+    @Test
+    void failureWithinIndependentWorkOfAnotherManagerDoesNotRollBack() {
+        instance().run(context -> {
+            TransactionTemplate independent = template(context, "second");
+            independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            distributed(context, () -> {
+                write(context, "jdbc", "written");
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> independent.executeWithoutResult(
+                                outer -> template(context, "jdbc").executeWithoutResult(inner -> {
+                                    throw new IllegalStateException("audit failed");
+                                })));
+            });
+
+            assertThat(purchases()).containsExactly("written");
+        });
+    }
+
+    @Test
+    void writeCommitsIfTheOtherManagerCannotSuspendItsTransaction() {
+        instance().run(context -> {
+            TransactionTemplate outside = template(context, "jpa");
+            outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+
+            distributed(context, () -> {
+                read(context, "jdbc");
+                outside.executeWithoutResult(status -> write(context, "jdbc", "written"));
+            });
+
+            assertThat(purchases()).containsExactly("written");
         });
     }
 
