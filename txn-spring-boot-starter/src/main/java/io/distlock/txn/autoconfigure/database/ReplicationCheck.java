@@ -1,26 +1,75 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Fails a commit whose wait for a synchronous standby was cancelled. Confined to the thread of its transaction. */
-public final class ReplicationCheck implements TransactionSynchronization {
+/** Fails the commits of one transaction manager whose wait for a synchronous standby was cancelled. Thread-safe. */
+public final class ReplicationCheck {
 
-    private final Connection connection;
+    private static final Log logger = LogFactory.getLog(ReplicationCheck.class);
 
-    public ReplicationCheck(Connection connection) {
-        this.connection = connection;
+    private final String manager;
+    private final DataSource dataSource;
+    private final AtomicBoolean hasInspected = new AtomicBoolean();
+
+    public ReplicationCheck(String manager, DataSource dataSource) {
+        this.manager = manager;
+        this.dataSource = dataSource;
     }
 
-    @Override
-    public void afterCommit() {
+    /** Returns the check of the transaction that is open on this connection. */
+    public TransactionSynchronization of(Connection connection) {
+        return new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                requireConfirmed(connection);
+            }
+        };
+    }
+
+    private void requireConfirmed(Connection connection) {
         try {
-            SynchronousStandby.requireConfirmed(connection);
+            if (!connection.isClosed()) {
+                SynchronousStandby.requireConfirmed(connection);
+            } else if (!hasInspected.getAndSet(true) && hasStandby()) {
+                logger.warn(
+                        ("Transaction manager '%s' releases its connection during the commit, which hides a cancelled wait for the"
+                                        + " synchronous standby. A failover can then split a transaction."
+                                        + " Set hibernate.connection.handling_mode to DELAYED_ACQUISITION_AND_HOLD, which is Spring's default")
+                                .formatted(manager));
+            }
         } catch (SQLException e) {
             throw new LocalTransactionException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private boolean hasStandby() {
+        try (Connection connection = dataSource.getConnection()) {
+            if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+                return false;
+            }
+            try (Statement statement = DriverConnection.of(connection).createStatement();
+                    ResultSet row = statement.executeQuery("SELECT " + SynchronousStandby.IS_CONFIGURED)) {
+                boolean isConfigured = row.next() && row.getBoolean(1);
+                if (!connection.getAutoCommit()) {
+                    connection.rollback(); // the pool has not seen the query
+                }
+                return isConfigured;
+            }
+        } catch (SQLException e) {
+            logger.debug("Cannot determine whether the database has a synchronous standby", e);
+            hasInspected.set(false);
+            return false;
         }
     }
 }

@@ -4,7 +4,6 @@ import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
-import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
@@ -56,6 +55,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     private final LocalTransactionManager manager;
     private final ThreadTransaction distributed;
     private final List<DecisionCarrier> carriers;
+    private final SharedDataSource shared;
     private final Map<DecisionCarrier, TransactionMark> marks = new HashMap<>();
     private final Set<TransactionStatus> taking = Collections.newSetFromMap(new IdentityHashMap<>());
     /** For each method that also has {@code @DistributedTransaction}, the status of that, which shares its manual rollback. */
@@ -83,6 +83,35 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         this.manager = manager;
         this.distributed = distributed;
         this.carriers = carriers;
+        this.shared = new SharedDataSource(manager, distributed);
+    }
+
+    LocalTransactionManager manager() {
+        return manager;
+    }
+
+    boolean hasBegun() {
+        return real != null;
+    }
+
+    /** Whether JDBC code runs in a transaction of this manager, which may be an independent one. */
+    boolean hasBoundConnection() {
+        return hasBegun()
+                ? exposesConnection
+                : apart.stream().anyMatch(TransactionStatus::isNewTransaction)
+                        && TransactionSynchronizationManager.hasResource(manager.dataSource());
+    }
+
+    /** Does nothing once a method that may write has joined, or while a method is running. */
+    void endReadsIfRouteChanged() {
+        if (hasBegun()
+                && !isBranch
+                && taking.isEmpty()
+                && apart.isEmpty()
+                && route != null
+                && route.changedTarget().isPresent()) {
+            ending();
+        }
     }
 
     /** Whether a method that may write has joined. */
@@ -97,14 +126,15 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             return manager.delegate().getTransaction(definition); // belongs to the one that is apart
         }
         if (real == null) {
-            Optional<LocalTransactionBranch> owner = ownerOfConnection(definition);
+            shared.endReadsOnOtherRoutes();
+            Optional<LocalTransactionBranch> owner = shared.ownerFor(definition);
             if (owner.isPresent()) {
                 TransactionStatus status = owner.get().begin(definition);
                 owners.put(status, owner.get());
                 return status;
             }
         }
-        if (isInIndependentWorkOfAnother()) {
+        if (shared.isInIndependentWork(hasBegun())) {
             return manager.delegate().getTransaction(definition);
         }
         if (real == null) {
@@ -172,44 +202,6 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             apart.remove(status);
             HibernateSessions.disconnectIdle();
         }
-    }
-
-    /**
-     * Spring binds one connection per data source, so a manager works in the transaction that another has begun there, if it can use that. A
-     * second transaction would hide or end the first. Only independent work stays with this manager, if it can suspend the other's transaction.
-     */
-    private Optional<LocalTransactionBranch> ownerOfConnection(TransactionDefinition definition) {
-        boolean isIndependent = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
-        for (LocalTransactionBranch other : othersOfDataSource()) {
-            if (other.real != null && manager.hasResourceOf(other.manager)) {
-                return isIndependent ? Optional.empty() : Optional.of(other);
-            }
-            if (manager.isJdbc() && other.hasBoundConnection()) {
-                return Optional.of(other);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private boolean hasBoundConnection() {
-        return real != null
-                ? exposesConnection
-                : apart.stream().anyMatch(TransactionStatus::isNewTransaction)
-                        && TransactionSynchronizationManager.hasResource(manager.dataSource());
-    }
-
-    /** An open transaction of this manager stays in use if the other manager cannot suspend it. */
-    private boolean isInIndependentWorkOfAnother() {
-        return othersOfDataSource().stream()
-                .anyMatch(other -> other.isBypassed() && (real == null || manager.hasResourceOf(other.manager)));
-    }
-
-    private List<LocalTransactionBranch> othersOfDataSource() {
-        return distributed.joined().stream()
-                .filter(LocalTransactionBranch.class::isInstance)
-                .map(LocalTransactionBranch.class::cast)
-                .filter(other -> other != this && other.manager.dataSource().equals(manager.dataSource()))
-                .toList();
     }
 
     private void warnOfRemainingBranches(TransactionStatus nested) {
@@ -508,7 +500,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         }
         Connection connection = DataSourceUtils.getConnection(manager.dataSource());
         DataSourceUtils.releaseConnection(connection, manager.dataSource()); // it stays open until the transaction ends
-        return commitReal(new ReplicationCheck(connection));
+        return commitReal(manager.replication().of(connection));
     }
 
     private TransactionMark mark(DecisionCarrier carrier) {

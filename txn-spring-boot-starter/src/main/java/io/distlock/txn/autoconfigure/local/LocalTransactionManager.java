@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ record LocalTransactionManager(
         DataSource dataSource,
         JoinedWorkLimit limit,
         Supplier<LockWaitLimit> lockWait,
+        ReplicationCheck replication,
         StrictMode strict,
         StrictMode lenient) {
 

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.local;
 import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                                     dataSource,
                                     limits.of(dataSource),
                                     lockWait,
+                                    new ReplicationCheck(beanName, dataSource),
                                     strict,
                                     new StrictMode(false)),
                             carriers));

@@ -27,6 +27,7 @@ final class SpringLocalTransactions implements VerifiedTransactions {
     private final PlatformTransactionManager manager;
     private final DataSource dataSource;
     private final @Nullable HomeDatabase home;
+    private final ReplicationCheck replication;
 
     /** @param home where all transactions are to be, null if they may be anywhere */
     SpringLocalTransactions(
@@ -35,6 +36,7 @@ final class SpringLocalTransactions implements VerifiedTransactions {
         this.manager = manager;
         this.dataSource = dataSource;
         this.home = home;
+        this.replication = new ReplicationCheck(name, dataSource);
     }
 
     DataSource dataSource() {
@@ -112,7 +114,7 @@ final class SpringLocalTransactions implements VerifiedTransactions {
             T result = work.run(connection);
             // Registered last, because its failure would skip the application's later callbacks.
             if (TransactionSynchronizationManager.isSynchronizationActive()) {
-                TransactionSynchronizationManager.registerSynchronization(new ReplicationCheck(connection));
+                TransactionSynchronizationManager.registerSynchronization(replication.of(connection));
             }
             return result;
         } finally {

@@ -35,6 +35,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -207,7 +208,22 @@ class RouteChangeTests {
         assertThat(rows(west)).containsExactly("west");
     }
 
+    @Test
+    void secondManagerWritesOnItsOwnRouteAfterARead() {
+        transactWith(context -> {
+            read(context.getBean("reports", PlatformTransactionManager.class), "west");
+            write(context.getBean("local", PlatformTransactionManager.class), "east");
+        });
+
+        assertThat(rows(east)).containsExactly("east");
+        assertThat(rows(west)).isEmpty();
+    }
+
     private void transact(Consumer<PlatformTransactionManager> work, String... properties) {
+        transactWith(context -> work.accept(context.getBean("local", PlatformTransactionManager.class)), properties);
+    }
+
+    private void transactWith(Consumer<ApplicationContext> work, String... properties) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         DistributedTransactionAutoConfiguration.class,
@@ -215,11 +231,12 @@ class RouteChangeTests {
                         DistributedTransactionJdbcAutoConfiguration.class))
                 .withBean(DataSource.class, () -> dataSource)
                 .withBean("local", PlatformTransactionManager.class, () -> new JdbcTransactionManager(dataSource))
+                .withBean("reports", PlatformTransactionManager.class, () -> new JdbcTransactionManager(dataSource))
                 .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true")
                 .withPropertyValues(properties)
                 .run(context -> context.getBean(TransactionCoordinator.class)
                         .execute(TransactionOptions.of("order"), () -> {
-                            work.accept(context.getBean("local", PlatformTransactionManager.class));
+                            work.accept(context);
                             return true;
                         }));
     }

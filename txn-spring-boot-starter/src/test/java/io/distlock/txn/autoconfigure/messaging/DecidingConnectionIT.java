@@ -42,6 +42,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.support.TransactionOperations;
 
 /** Messages and participants follow the outcome, whatever has happened to the connection whose commit decides it. */
@@ -236,13 +237,7 @@ class DecidingConnectionIT {
                 .withPropertyValues("distlock.txn.recovery.interval=1h")
                 .withBean(RecordingParticipant.class, () -> stock)
                 .run(context -> {
-                    FutureTask<Boolean> purchase = new FutureTask<>(() -> {
-                        inTransaction(context, () -> {
-                            insertPurchase(context);
-                            stock.work(context.getBean(TransactionCoordinator.class));
-                        });
-                        return true;
-                    });
+                    FutureTask<Boolean> purchase = purchaseWith(stock, context);
                     Callable<Boolean> hasReacted =
                             () -> purchase.isDone() || (!purchases().isEmpty() && isWaitingForStandby());
 
@@ -251,6 +246,32 @@ class DecidingConnectionIT {
 
                     await().atMost(TestTimeout.LIMIT).until(() -> stock.calls.contains("commit"));
                 });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void managerThatHidesACancelledWaitIsReported(CapturedOutput output) {
+        RecordingParticipant stock = new RecordingParticipant("stock");
+        instance(LOCAL)
+                .withPropertyValues("distlock.txn.recovery.interval=1h")
+                .withUserConfiguration(JpaThatReleasesItsConnection.class)
+                .withBean(RecordingParticipant.class, () -> stock)
+                .run(context -> {
+                    FutureTask<Boolean> purchase = purchaseWith(stock, context);
+
+                    withoutStandby(purchase, purchase::isDone, () -> assertThat(output)
+                            .contains("hibernate.connection.handling_mode"));
+                });
+    }
+
+    private static FutureTask<Boolean> purchaseWith(RecordingParticipant stock, ApplicationContext context) {
+        return new FutureTask<>(() -> {
+            inTransaction(context, () -> {
+                insertPurchase(context);
+                stock.work(context.getBean(TransactionCoordinator.class));
+            });
+            return true;
+        });
     }
 
     /** Runs the task while a required standby is absent, cancels all waits for it until the condition holds, and then runs the check. */
@@ -350,6 +371,25 @@ class DecidingConnectionIT {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(dataSource);
             factory.setPersistenceProviderClass(HibernatePersistenceProvider.class);
+            factory.setManagedTypes(PersistenceManagedTypes.of());
+            return factory;
+        }
+
+        @Bean
+        JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+            return new JpaTransactionManager(factory);
+        }
+    }
+
+    static class JpaThatReleasesItsConnection {
+
+        @Bean
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource dataSource) {
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(dataSource);
+            factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            factory.setJpaPropertyMap(
+                    Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION"));
             factory.setManagedTypes(PersistenceManagedTypes.of());
             return factory;
         }

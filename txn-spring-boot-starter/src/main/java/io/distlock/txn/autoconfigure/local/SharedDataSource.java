@@ -1,0 +1,62 @@
+package io.distlock.txn.autoconfigure.local;
+
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.transaction.TransactionDefinition;
+
+/**
+ * Relates a manager to the other managers of its data source in a distributed transaction. Spring binds one connection per data source, so a
+ * second local transaction would hide or end the first. Confined to a thread.
+ */
+final class SharedDataSource {
+
+    private final LocalTransactionManager manager;
+    private final ThreadTransaction distributed;
+
+    SharedDataSource(LocalTransactionManager manager, ThreadTransaction distributed) {
+        this.manager = manager;
+        this.distributed = distributed;
+    }
+
+    /** Makes room for a transaction of this manager on the current route of a routing data source. */
+    void endReadsOnOtherRoutes() {
+        others().forEach(LocalTransactionBranch::endReadsIfRouteChanged);
+    }
+
+    /**
+     * Returns the branch that must run the work, because its transaction is open. Independent work stays with this manager, if that can suspend
+     * the transaction.
+     */
+    Optional<LocalTransactionBranch> ownerFor(TransactionDefinition definition) {
+        boolean isIndependent = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+        for (LocalTransactionBranch other : others()) {
+            if (other.hasBegun() && manager.hasResourceOf(other.manager())) {
+                return isIndependent ? Optional.empty() : Optional.of(other);
+            }
+            if (manager.isJdbc() && other.hasBoundConnection()) {
+                return Optional.of(other);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Whether work of this manager belongs to {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} of another.
+     *
+     * @param hasBegun whether this manager has an open transaction, which stays in use if the other manager cannot suspend it
+     */
+    boolean isInIndependentWork(boolean hasBegun) {
+        return others().stream()
+                .anyMatch(other -> other.isBypassed() && (!hasBegun || manager.hasResourceOf(other.manager())));
+    }
+
+    private List<LocalTransactionBranch> others() {
+        return distributed.joined().stream()
+                .filter(LocalTransactionBranch.class::isInstance)
+                .map(LocalTransactionBranch.class::cast)
+                .filter(other -> !other.manager().equals(manager)
+                        && other.manager().dataSource().equals(manager.dataSource()))
+                .toList();
+    }
+}
