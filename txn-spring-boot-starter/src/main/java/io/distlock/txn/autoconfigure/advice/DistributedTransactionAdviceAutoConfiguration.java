@@ -57,6 +57,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<ConnectionMode> mode,
             Environment environment) {
         HibernateSessions.checkInternals(HibernateSessions.class.getName());
+        HibernateSessions.checkInternals(LocalMode.class.getPackageName() + ".LocalEntities");
         DistributedTransactionManager manager = new DistributedTransactionManager(
                 engines, properties.timeout(), ServiceList.atomicity(environment), mode.getIfAvailable(LocalMode::new));
         listeners.orderedStream().forEach(manager::addListener);

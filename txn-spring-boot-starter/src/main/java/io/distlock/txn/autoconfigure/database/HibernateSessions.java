@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.commons.logging.LogFactory;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -30,7 +31,7 @@ public final class HibernateSessions {
     }
 
     /** Whether a resource of the thread holds a persistence context. */
-    public static boolean isPersistenceContext(Object resource) {
+    public static boolean isPersistenceContext(@Nullable Object resource) {
         return ARE_POSSIBLE && resource instanceof EntityManagerHolder;
     }
 

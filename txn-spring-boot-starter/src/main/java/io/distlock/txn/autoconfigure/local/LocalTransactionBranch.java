@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.autoconfigure.database.CommitFailure;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
@@ -30,12 +30,12 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -44,7 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * The local transaction of one manager within a distributed transaction. It begins with the first work and ends with the distributed
  * transaction; whatever the application begins and commits in between takes part in it. It becomes a branch with the first work that may
- * write. Confined to a thread.
+ * write. Otherwise it commits before the votes, because SQL outside any method may have written in it. Confined to a thread.
  */
 final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
@@ -74,9 +74,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     private @Nullable LocalLockWait lockWait;
     private Runnable leave = NOTHING;
     private boolean isBranch;
+    private boolean isCommitting;
 
-    /** False for a JPA manager without a dialect. The data source then hands out a connection that the manager never commits. */
-    private boolean exposesConnection;
+    /** Null for a JPA manager without a dialect. The data source then hands out a connection that the manager never commits. */
+    private @Nullable ConnectionHolder exposed;
 
     LocalTransactionBranch(
             LocalTransactionManager manager, ThreadTransaction distributed, List<DecisionCarrier> carriers) {
@@ -97,7 +98,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     /** Whether JDBC code runs in a transaction of this manager, which may be an independent one. */
     boolean hasBoundConnection() {
         return hasBegun()
-                ? exposesConnection
+                ? exposed != null
                 : apart.stream().anyMatch(TransactionStatus::isNewTransaction)
                         && TransactionSynchronizationManager.hasResource(manager.dataSource());
     }
@@ -110,6 +111,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 && apart.isEmpty()
                 && route != null
                 && route.changedTarget().isPresent()) {
+            beforeCompletion();
             ending();
         }
     }
@@ -122,6 +124,11 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     // -- what the application begins and ends
 
     TransactionStatus begin(TransactionDefinition definition) {
+        return beginFor(manager, definition);
+    }
+
+    /** @param caller the manager that the application has called */
+    private TransactionStatus beginFor(LocalTransactionManager caller, TransactionDefinition definition) {
         if (!apart.isEmpty()) {
             return manager.delegate().getTransaction(definition); // belongs to the one that is apart
         }
@@ -129,7 +136,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             shared.endReadsOnOtherRoutes();
             Optional<LocalTransactionBranch> owner = shared.ownerFor(definition);
             if (owner.isPresent()) {
-                TransactionStatus status = owner.get().begin(definition);
+                TransactionStatus status = owner.get().beginFor(caller, definition);
                 owners.put(status, owner.get());
                 return status;
             }
@@ -155,8 +162,22 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                                         distributed.transaction().options().name(),
                                         distributed.transaction().id()));
             default -> {
+                if (real == null && shared.isInUnobservedTransaction()) {
+                    requireReadOnly(definition);
+                    return manager.delegate().getTransaction(definition);
+                }
+                boolean isJdbcInJpa = caller.isJdbc() && !manager.isJdbc();
+                if (isJdbcInJpa && taking.isEmpty()) {
+                    flush(); // the earlier methods would have committed by now
+                    if (!definition.isReadOnly()) {
+                        LocalEntities.warnIfLoaded(manager, caller.name());
+                    }
+                }
                 join(definition);
-                TransactionStatus status = manager.delegate().getTransaction(definition);
+                // JPA has no savepoints. A status with a savepoint is ended alike by each manager.
+                boolean isNested = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED;
+                TransactionStatus status =
+                        (isJdbcInJpa && isNested ? caller : manager).delegate().getTransaction(definition);
                 taking.add(status);
                 if (status.hasSavepoint()) {
                     branchesAtSavepoint.put(status, distributed.branchesWithWork());
@@ -187,10 +208,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             warnOfRemainingBranches(status);
         }
         if (taking.remove(status) && (!commit || status.isRollbackOnly()) && !status.hasSavepoint()) {
-            distributed
-                    .transaction()
-                    .setRollbackOnly(new TransactionRolledBackException(
-                            "Local transaction of '%s' was rolled back".formatted(manager.name())));
+            markRolledBack();
         }
         try {
             if (commit) {
@@ -214,6 +232,16 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                                         nested.getTransactionName(),
                                         distributed.transaction().options().name()),
                         "Let its exception end the distributed transaction, or call them after the NESTED method has returned.");
+    }
+
+    /** The end of the enclosing transaction would unbind a transaction that begins here. */
+    private void requireReadOnly(TransactionDefinition definition) {
+        if (!definition.isReadOnly()) {
+            throw new IllegalTransactionStateException(
+                    ("Local transaction of '%s' cannot join inside a transaction whose manager is not a bean, or is excluded."
+                                    + " Use the bean for both, or REQUIRES_NEW for work that may commit independently")
+                            .formatted(name()));
+        }
     }
 
     private void join(TransactionDefinition definition) {
@@ -268,8 +296,11 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     private TransactionStatus begin(TransactionDefinition definition, LocalTransactionManager local) {
         TransactionStatus begun = local.begin(definition);
-        exposesConnection = TransactionSynchronizationManager.hasResource(local.dataSource());
         try {
+            exposed = (ConnectionHolder) TransactionSynchronizationManager.getResource(local.dataSource());
+            if (exposed != null && !local.isJdbc()) {
+                SharedDataSource.markActive(exposed);
+            }
             carriers.forEach(carrier -> marks.put(carrier, carrier.begun(local.dataSource())));
             limitLockWaits();
             return begun;
@@ -424,7 +455,16 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         }
     }
 
-    /** What was only read in ends here. */
+    /** A JPA manager does not see the rollback of a JDBC manager that has joined its connection. */
+    @Override
+    public void beforeCompletion() {
+        isCommitting = true;
+        if (real != null && exposed != null && exposed.isRollbackOnly() && distributed.transaction().rollbackCause().isEmpty()) {
+            markRolledBack();
+        }
+    }
+
+    /** A transaction that is no branch ends here. */
     @Override
     public void ending() {
         if (lockWait != null) {
@@ -432,9 +472,45 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             lockWait = null;
         }
         if (real != null && !isBranch) {
-            rollback();
+            if (isCommitting && distributed.transaction().rollbackCause().isEmpty()) {
+                commitWithoutBranch();
+            } else {
+                rollback();
+            }
             real = null;
         }
+        isCommitting = false;
+    }
+
+    /** A read-only method may ignore its own error, so a transaction that the database has aborted only warns. */
+    private void commitWithoutBranch() {
+        Optional<SQLException> refusal = refusal();
+        if (refusal.isPresent()) {
+            rollback();
+            manager.lenient()
+                    .report(
+                            LogFactory.getLog(LocalTransactionBranch.class),
+                            ("The database has ended the local transaction that a read-only method of '%s' began, and '%s' continues."
+                                            + " Any writes outside @Transactional methods are lost.")
+                                    .formatted(
+                                            name(),
+                                            distributed.transaction().options().name()),
+                            "Write in @Transactional methods, and do not ignore SQL errors.");
+            return;
+        }
+        LocalEntities.discardChanges(manager);
+        try {
+            end(true);
+        } catch (RuntimeException e) {
+            distributed.transaction().setRollbackOnly(e);
+        }
+    }
+
+    private void markRolledBack() {
+        distributed
+                .transaction()
+                .setRollbackOnly(new TransactionRolledBackException(
+                        "Local transaction of '%s' was rolled back".formatted(manager.name())));
     }
 
     // -- the branch
@@ -451,7 +527,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     @Override
     public void writeIfIn(DataSource dataSource, Write write) throws SQLException {
-        if (exposesConnection && dataSource.equals(manager.dataSource())) {
+        if (exposed != null && dataSource.equals(manager.dataSource())) {
             Connection connection = DataSourceUtils.getConnection(dataSource);
             try {
                 write.run(connection);
@@ -463,9 +539,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     @Override
     public LocalResult commit() {
-        Optional<SQLException> refusal = carriers.stream()
-                .flatMap(carrier -> carrier.refusalToCommit(manager.dataSource(), mark(carrier)).stream())
-                .findFirst();
+        Optional<SQLException> refusal = refusal();
         if (refusal.isPresent()) {
             rollback();
             return new LocalResult.RolledBack(refusal.get());
@@ -489,7 +563,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     }
 
     private LocalResult commitDecision() {
-        if (!exposesConnection) {
+        if (exposed == null) {
             manager.lenient()
                     .report(
                             LogFactory.getLog(LocalTransactionBranch.class),
@@ -501,6 +575,12 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         Connection connection = DataSourceUtils.getConnection(manager.dataSource());
         DataSourceUtils.releaseConnection(connection, manager.dataSource()); // it stays open until the transaction ends
         return commitReal(manager.replication().of(connection));
+    }
+
+    private Optional<SQLException> refusal() {
+        return carriers.stream()
+                .flatMap(carrier -> carrier.refusalToCommit(manager.dataSource(), mark(carrier)).stream())
+                .findFirst();
     }
 
     private TransactionMark mark(DecisionCarrier carrier) {
@@ -531,7 +611,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             end(true, checks);
             return new LocalResult.Committed();
         } catch (RuntimeException e) {
-            if (e instanceof UnexpectedRollbackException || SqlFailure.causeMeansRollback(e)) {
+            if (CommitFailure.meansRollback(e)) {
                 return new LocalResult.RolledBack(e);
             }
             throw e;

@@ -8,6 +8,7 @@ import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -44,6 +45,13 @@ record LocalTransactionManager(
         return delegate instanceof ResourceTransactionManager own
                 && other.delegate instanceof ResourceTransactionManager others
                 && own.getResourceFactory().equals(others.getResourceFactory());
+    }
+
+    /** Returns the connection or session holder that the thread has for this manager, if any. */
+    @Nullable
+    Object boundResource() {
+        return TransactionSynchronizationManager.getResource(
+                delegate instanceof ResourceTransactionManager own ? own.getResourceFactory() : dataSource);
     }
 
     /** Begins a transaction of its own, which owns no synchronization. */

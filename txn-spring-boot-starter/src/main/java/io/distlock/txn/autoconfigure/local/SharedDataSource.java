@@ -3,13 +3,18 @@ package io.distlock.txn.autoconfigure.local;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Relates a manager to the other managers of its data source in a distributed transaction. Spring binds one connection per data source, so a
  * second local transaction would hide or end the first. Confined to a thread.
  */
 final class SharedDataSource {
+
+    private static final String IS_ACTIVE = "transactionActive";
 
     private final LocalTransactionManager manager;
     private final ThreadTransaction distributed;
@@ -49,6 +54,19 @@ final class SharedDataSource {
     boolean isInIndependentWork(boolean hasBegun) {
         return others().stream()
                 .anyMatch(other -> other.isBypassed() && (!hasBegun || manager.hasResourceOf(other.manager())));
+    }
+
+    /** Whether a manager that does not join, such as one that is not a bean, has begun a transaction inside the distributed one. */
+    boolean isInUnobservedTransaction() {
+        return TransactionSynchronizationManager.getResource(manager.dataSource()) instanceof ConnectionHolder holder
+                && Boolean.TRUE.equals(new DirectFieldAccessor(holder).getPropertyValue(IS_ACTIVE))
+                && !distributed.wasBoundBefore(holder)
+                && others().stream().noneMatch(other -> other.hasBegun() || other.isBypassed());
+    }
+
+    /** A JPA manager exposes its connection without this mark, so any JDBC manager would adopt and commit it instead of joining. */
+    static void markActive(ConnectionHolder holder) {
+        new DirectFieldAccessor(holder).setPropertyValue(IS_ACTIVE, true);
     }
 
     private List<LocalTransactionBranch> others() {

@@ -26,6 +26,8 @@ public final class ThreadTransaction {
     private final Transaction transaction;
     private final boolean isCoordinated;
     private final Map<Object, JoinedResource> joined = new LinkedHashMap<>();
+    private final List<Object> boundBefore =
+            List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
     private @Nullable Scope scope;
     private int messageBranches;
     private boolean ending;
@@ -86,6 +88,11 @@ public final class ThreadTransaction {
     /** Whether it was {@linkplain #beginJta begun through JTA}, and so commits where the application expects it to. */
     public boolean isPlainJta() {
         return isPlainJta;
+    }
+
+    /** Whether the thread already had this connection or session holder when the transaction began. */
+    public boolean wasBoundBefore(Object holder) {
+        return boundBefore.contains(holder);
     }
 
     /** Whether the thread's current work commits later than it would without a distributed transaction. */

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.jdbc.DatabaseLocation;
-import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.autoconfigure.database.CommitFailure;
 import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.manager.FenceTransactionDefinition;
 import io.distlock.txn.tcc.LocalTransactionException;
@@ -14,7 +14,6 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -91,7 +90,7 @@ final class SpringLocalTransactions implements VerifiedTransactions {
         try {
             manager.commit(status);
         } catch (RuntimeException e) {
-            String problem = e instanceof UnexpectedRollbackException || SqlFailure.causeMeansRollback(e)
+            String problem = CommitFailure.meansRollback(e)
                     ? "A local transaction of '%s' has rolled back: %s"
                     : "The commit outcome of a local transaction of '%s' is unknown: %s";
             throw new LocalTransactionException(problem.formatted(name, e.getMessage()), e);

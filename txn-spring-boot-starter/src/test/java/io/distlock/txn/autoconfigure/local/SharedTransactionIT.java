@@ -1,0 +1,374 @@
+package io.distlock.txn.autoconfigure.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.autoconfigure.ServiceDatabase;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.LockModeType;
+import jakarta.persistence.Version;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The local transaction stays open between the methods that use it. No write in it is lost or committed early, whichever code makes it. */
+@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+class SharedTransactionIT {
+
+    private static final String NO_BEAN = "no bean";
+
+    private static DatabaseServer server;
+
+    private final ServiceDatabase database = ServiceDatabase.create(server, server.platform());
+
+    @BeforeAll
+    static void start() {
+        server = DatabaseServer.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jpa", "jdbc"})
+    void writesAfterAReadOnlyMethodCommit(String manager) {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.read(manager);
+                bank.add(1);
+                bank.write(NO_BEAN, () -> bank.add(10));
+            });
+
+            assertThat(balances()).containsExactly(111);
+        });
+    }
+
+    @Test
+    void writeAfterAReadOnlyMethodRollsBackWithAnException() {
+        run(bank -> {
+            bank.rollBack(() -> {
+                bank.read("jdbc");
+                bank.add(1);
+            });
+
+            assertThat(balances()).containsExactly(100);
+        });
+    }
+
+    @Test
+    void failedCommitAfterAReadOnlyMethodRollsTheTransactionBack() {
+        run(bank -> {
+            database.jdbc().execute("ALTER TABLE account ADD UNIQUE (balance) DEFERRABLE INITIALLY DEFERRED");
+
+            assertThatExceptionOfType(TransactionRolledBackException.class)
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jdbc");
+                        bank.jdbc.update("INSERT INTO account VALUES (2, 100, 0)");
+                    }));
+        });
+    }
+
+    @Test
+    void writeThatTheDatabaseDiscardsAfterAnIgnoredErrorIsReported(CapturedOutput output) {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.read("jdbc");
+                bank.add(1);
+                assertThatExceptionOfType(DuplicateKeyException.class)
+                        .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
+            });
+
+            assertThat(output).contains("Any writes outside @Transactional methods are lost");
+        });
+    }
+
+    @Test
+    void entityThatIsPersistedAfterAReadOnlyMethodIsStored() {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.read("jpa");
+                bank.entities.persist(new Account(2));
+            });
+
+            assertThat(balances()).containsExactly(100, 0);
+        });
+    }
+
+    @Test
+    void entityOfAReadOnlyMethodIsNotStoredAndItsChangeIsReported(CapturedOutput output) {
+        run(bank -> {
+            bank.distributed(() -> bank.read("jpa"));
+            assertThat(output).doesNotContain("changes a JPA entity");
+
+            bank.distributed(() -> {
+                bank.read("jpa");
+                bank.account().balance = 0;
+            });
+
+            assertThat(balances()).containsExactly(100);
+            assertThat(output).contains("changes a JPA entity");
+        });
+    }
+
+    @Test
+    void jdbcManagerSeesAndKeepsTheChangesOfAJpaMethod() {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.write("jpa", () -> bank.account().balance += 100);
+                bank.write("jdbc", () -> bank.add(10));
+            });
+
+            assertThat(balances()).containsExactly(210);
+        });
+    }
+
+    @Test
+    void entitiesThatAJdbcManagerCanOutdateAreReported(CapturedOutput output) {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.read("jpa");
+                bank.write("jdbc", () -> bank.add(10));
+            });
+            assertThat(output).doesNotContain("outdated entity");
+
+            bank.distributed(() -> {
+                bank.write("jpa", bank::account);
+                bank.write("jdbc", () -> bank.add(10));
+            });
+
+            assertThat(output).contains("outdated entity");
+        });
+    }
+
+    @Test
+    void nestedJdbcMethodsHaveSavepointsInAJpaTransaction() {
+        run(bank -> {
+            TransactionTemplate nested = bank.template("jdbc");
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            bank.distributed(() -> {
+                bank.read("jpa");
+                nested.executeWithoutResult(status -> bank.add(10));
+                nested.executeWithoutResult(status -> {
+                    bank.add(1);
+                    status.setRollbackOnly();
+                });
+            });
+
+            assertThat(balances()).containsExactly(110);
+        });
+    }
+
+    @Test
+    void managerThatIsNoBeanDoesNotCommitTheJpaTransaction() {
+        run(bank -> {
+            bank.rollBack(() -> {
+                bank.read("jpa");
+                bank.write("jdbc", () -> bank.add(10));
+                bank.write(NO_BEAN, () -> bank.add(1));
+            });
+
+            assertThat(balances()).containsExactly(100);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jpa", "jdbc"})
+    void rollbackOfAManagerThatIsNoBeanRollsTheTransactionBack(String manager) {
+        run(bank -> {
+            assertThatExceptionOfType(TransactionRolledBackException.class)
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.write(manager, () -> bank.add(10));
+                        bank.template(NO_BEAN).executeWithoutResult(status -> {
+                            bank.add(1);
+                            status.setRollbackOnly();
+                        });
+                    }));
+
+            assertThat(balances()).containsExactly(100);
+        });
+    }
+
+    @Test
+    void firstWriteInsideATransactionOfAManagerThatIsNoBeanIsRejected() {
+        run(bank -> {
+            assertThatExceptionOfType(IllegalTransactionStateException.class)
+                    .isThrownBy(() ->
+                            bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)))))
+                    .withMessageContaining("not a bean");
+
+            assertThat(balances()).containsExactly(100);
+        });
+    }
+
+    @Test
+    void readInsideATransactionOfAManagerThatIsNoBeanStaysInIt() {
+        run(bank -> {
+            bank.distributed(() -> bank.write(NO_BEAN, () -> {
+                bank.read("jdbc");
+                bank.add(1);
+            }));
+
+            assertThat(balances()).containsExactly(101);
+        });
+    }
+
+    @Test
+    void versionConflictAtTheCommitIsARollback() {
+        run(bank -> assertThatException()
+                .isThrownBy(() -> bank.distributed(() -> bank.write("jpa", () -> {
+                    bank.entities.lock(bank.account(), LockModeType.OPTIMISTIC_FORCE_INCREMENT);
+                    database.jdbc().update("UPDATE account SET version = version + 1");
+                })))
+                .isInstanceOf(TransactionRolledBackException.class)
+                .withCauseInstanceOf(OptimisticLockingFailureException.class));
+    }
+
+    private void run(Consumer<Bank> test) {
+        database.jdbc().execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT, version INT)");
+        database.jdbc().update("INSERT INTO account VALUES (1, 100, 0)");
+        database.instance().withUserConfiguration(Managers.class).run(context -> test.accept(new Bank(context)));
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    private List<Integer> balances() {
+        return database.jdbc().queryForList("SELECT balance FROM account ORDER BY id", Integer.class);
+    }
+
+    private static final class Bank {
+
+        final ApplicationContext context;
+        final JdbcTemplate jdbc;
+        final EntityManager entities;
+
+        Bank(ApplicationContext context) {
+            this.context = context;
+            this.jdbc = context.getBean(JdbcTemplate.class);
+            this.entities =
+                    SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+        }
+
+        void distributed(Runnable work) {
+            try {
+                context.getBean(TransactionCoordinator.class)
+                        .execute(TransactionOptions.of("pay").withTimeout(TestTimeout.LIMIT), Executors.callable(work));
+            } catch (Exception e) {
+                throw e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
+            }
+        }
+
+        void rollBack(Runnable work) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> distributed(() -> {
+                        work.run();
+                        throw new IllegalStateException("declined");
+                    }))
+                    .withMessage("declined");
+        }
+
+        void read(String manager) {
+            TransactionTemplate reading = template(manager);
+            reading.setReadOnly(true);
+            reading.executeWithoutResult(status -> jdbc.execute("SELECT * FROM account"));
+        }
+
+        void write(String manager, Runnable work) {
+            template(manager).executeWithoutResult(status -> work.run());
+        }
+
+        void add(int amount) {
+            jdbc.update("UPDATE account SET balance = balance + ?", amount);
+        }
+
+        Account account() {
+            return entities.find(Account.class, 1);
+        }
+
+        TransactionTemplate template(String manager) {
+            return new TransactionTemplate(
+                    manager.equals(NO_BEAN)
+                            ? new JdbcTransactionManager(context.getBean(DataSource.class))
+                            : context.getBean(manager, PlatformTransactionManager.class));
+        }
+    }
+
+    @Entity(name = "account")
+    static class Account {
+
+        @Id
+        int id;
+
+        int balance;
+
+        @Version
+        int version;
+
+        Account() {}
+
+        Account(int id) {
+            this.id = id;
+        }
+    }
+
+    static class Managers {
+
+        @Bean
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource dataSource) {
+            LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+            factory.setDataSource(dataSource);
+            factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            factory.setManagedTypes(PersistenceManagedTypes.of(Account.class.getName()));
+            return factory;
+        }
+
+        @Bean
+        @Primary
+        JpaTransactionManager jpa(EntityManagerFactory factory) {
+            return new JpaTransactionManager(factory);
+        }
+
+        @Bean
+        JdbcTransactionManager jdbc(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+    }
+}
