@@ -41,7 +41,7 @@ final class LocalEntities {
         /** Returns whether there were changes. */
         static boolean discard(LocalTransactionManager manager) {
             EventSource session = sessionOf(manager);
-            if (session == null || session.getActionQueue().hasAnyQueuedActions()) {
+            if (session == null || mayHaveQueuedActions(session)) {
                 return false;
             }
             try {
@@ -50,6 +50,14 @@ final class LocalEntities {
                 return true;
             } finally {
                 session.clear();
+            }
+        }
+
+        private static boolean mayHaveQueuedActions(EventSource session) {
+            try {
+                return session.getActionQueue().hasAnyQueuedActions();
+            } catch (LinkageError removed) {
+                return true;
             }
         }
 

@@ -459,7 +459,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     @Override
     public void beforeCompletion() {
         isCommitting = true;
-        if (real != null && exposed != null && exposed.isRollbackOnly() && distributed.transaction().rollbackCause().isEmpty()) {
+        if (real != null
+                && exposed != null
+                && exposed.isRollbackOnly()
+                && distributed.transaction().rollbackCause().isEmpty()) {
             markRolledBack();
         }
     }

@@ -174,7 +174,17 @@ final class SuspendedResources {
         /** What it writes now, such as events that were collected, belongs to the local transaction, whose connection stays. */
         @Override
         public void beforeCommit(boolean readOnly) {
-            inPlace(keys, () -> original.beforeCommit(readOnly));
+            if (!isClosedByItsCall()) {
+                inPlace(keys, () -> original.beforeCommit(readOnly));
+            }
+        }
+
+        /** MyBatis commits and closes a session that was unbound during a call, and never releases its holder. */
+        private boolean isClosedByItsCall() {
+            return SynchronizationKind.MYBATIS_SESSION.matches(original)
+                    && keys.stream()
+                            .anyMatch(key ->
+                                    resources.get(key) instanceof ResourceHolderSupport holder && holder.isOpen());
         }
 
         /** A session gives its connection back to whom it has it from. */

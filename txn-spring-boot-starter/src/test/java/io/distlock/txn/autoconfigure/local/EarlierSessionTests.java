@@ -12,9 +12,17 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -74,6 +82,27 @@ class EarlierSessionTests {
             });
 
             assertThat(work.seenByOthers()).containsExactly("a");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void interceptorCanBeginTheLocalTransaction(boolean hasReadBefore) {
+        run((work, context) -> {
+            Entries entries = mapper(context, ExecutorType.SIMPLE);
+            context.getBean(SqlSessionFactory.class)
+                    .getConfiguration()
+                    .addInterceptor(new BeforeUpdate(() -> work.local(entries::names)));
+
+            work.distributed(() -> {
+                if (hasReadBefore) {
+                    entries.names();
+                }
+                entries.insert("a");
+                work.local(() -> entries.insert("b"));
+            });
+
+            assertThat(work.seenByOthers()).containsExactly("a", "b");
         });
     }
 
@@ -144,6 +173,20 @@ class EarlierSessionTests {
     private interface Behaviour {
 
         void check(LocalWork work, ApplicationContext context);
+    }
+
+    @Intercepts(
+            @Signature(
+                    type = Executor.class,
+                    method = "update",
+                    args = {MappedStatement.class, Object.class}))
+    private record BeforeUpdate(Runnable action) implements Interceptor {
+
+        @Override
+        public Object intercept(Invocation invocation) throws Throwable {
+            action.run();
+            return invocation.proceed();
+        }
     }
 
     interface Entries {
