@@ -137,6 +137,11 @@ class CachingService implements CachingConfigurer {
             return "token";
         }
 
+        @Cacheable(cacheNames = "tokens", cacheManager = "plain")
+        public String token(int id) {
+            return "token";
+        }
+
         public void takeWithoutEviction(int id) {
             take(id);
         }

@@ -58,6 +58,7 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             Environment environment) {
         HibernateSessions.checkInternals(HibernateSessions.class.getName());
         HibernateSessions.checkInternals(LocalMode.class.getPackageName() + ".LocalEntities");
+        HibernateSessions.checkInternals("io.distlock.txn.autoconfigure.cache.HibernateCache");
         DistributedTransactionManager manager = new DistributedTransactionManager(
                 engines, properties.timeout(), ServiceList.atomicity(environment), mode.getIfAvailable(LocalMode::new));
         listeners.orderedStream().forEach(manager::addListener);

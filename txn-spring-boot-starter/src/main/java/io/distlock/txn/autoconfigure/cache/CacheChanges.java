@@ -32,7 +32,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * What one distributed transaction has done to caches. Its evictions are repeated after either outcome, and until then it neither reads nor
- * fills the evicted entries. Values that may depend on its writes are evicted after a rollback. Confined to one thread at a time.
+ * fills the evicted entries. Values that may depend on its writes are evicted after a rollback, if the application can load them again.
+ * Confined to one thread at a time.
  */
 final class CacheChanges implements JoinedResource {
 
@@ -56,6 +57,7 @@ final class CacheChanges implements JoinedResource {
     private final Set<Slot> claimed = new HashSet<>();
     private final Set<Region> postponing = new HashSet<>();
     private final Set<Region> clearedOnRollback = new HashSet<>();
+    private final List<Runnable> beforeEnding = new ArrayList<>();
     private boolean isDelegating;
 
     /** Known once the transaction is ending. */
@@ -81,9 +83,21 @@ final class CacheChanges implements JoinedResource {
         if (thread == null || !applies.test(thread)) {
             return null;
         }
-        CacheChanges current =
-                (CacheChanges) thread.joined(CacheChanges.class, () -> new CacheChanges(thread, warnings));
+        CacheChanges current = of(thread, warnings);
         return current.isDelegating ? null : current;
+    }
+
+    static CacheChanges of(ThreadTransaction thread, StrictMode warnings) {
+        return (CacheChanges) thread.joined(CacheChanges.class, () -> new CacheChanges(thread, warnings));
+    }
+
+    ThreadTransaction thread() {
+        return thread;
+    }
+
+    /** Registers an action that can add changes once the transaction's work is complete. */
+    void beforeEnding(Runnable action) {
+        beforeEnding.add(action);
     }
 
     /** Until the scope is closed, nothing is tracked, so that a cache or manager that delegates to another one counts once. */
@@ -109,7 +123,8 @@ final class CacheChanges implements JoinedResource {
         if (postponing.contains(region)
                 && hides(region, key)
                 && pending(region, key) == null
-                && missed.size() < CHANGES_MAX) {
+                && missed.size() < CHANGES_MAX
+                && region.isReloadable().getAsBoolean()) {
             missed.add(new Slot(region, key));
         }
     }
@@ -144,7 +159,7 @@ final class CacheChanges implements JoinedResource {
     void evictLater(Region region, Object key, Runnable eviction) {
         if (!isFull()) {
             index(key, add(Kind.EVICTION, region, eviction, CacheChanges::nothing));
-        } else if (!hides(region, key)) {
+        } else if (!hides(region, key) && region.isReloadable().getAsBoolean()) {
             index(ALL, add(Kind.EVICTION, region, region.clear(), CacheChanges::nothing));
         }
     }
@@ -183,7 +198,7 @@ final class CacheChanges implements JoinedResource {
         }
         if (!ALL.equals(key) && !isFull()) {
             add(Kind.FILL, region, CacheChanges::nothing, region.eviction(key));
-        } else if (clearedOnRollback.add(region)) {
+        } else if (region.isReloadable().getAsBoolean() && clearedOnRollback.add(region)) {
             add(Kind.FILL, region, CacheChanges::nothing, region.clear());
         }
     }
@@ -209,7 +224,9 @@ final class CacheChanges implements JoinedResource {
         // Another request can replace it with the old row before the commit. Only simple values are compared,
         // because the equals method of an entity can recurse or load data.
         AtomicBoolean isComparable = new AtomicBoolean();
-        if (value instanceof String || (value != null && ClassUtils.isPrimitiveWrapper(value.getClass()))) {
+        boolean isReloadable = region.isReloadable().getAsBoolean();
+        if (isReloadable
+                && (value instanceof String || (value != null && ClassUtils.isPrimitiveWrapper(value.getClass())))) {
             attempt(
                     region,
                     () -> isComparable.set(Objects.equals(value, region.read().apply(key))));
@@ -222,7 +239,7 @@ final class CacheChanges implements JoinedResource {
                 region.evict().accept(key);
             }
         };
-        Change change = add(Kind.PUT, region, redo, region.eviction(key));
+        Change change = add(Kind.PUT, region, redo, isReloadable ? region.eviction(key) : redo);
         if (hides(region, ALL)) {
             change.backup = CallerContext.of(() -> restore.set(region.backup().apply(key)));
         }
@@ -231,6 +248,7 @@ final class CacheChanges implements JoinedResource {
 
     @Override
     public void ending() {
+        beforeEnding.forEach(Runnable::run);
         hasWritten = thread.mayHaveWritten();
         changes.removeIf(change -> change.isCancelled || (change.kind == Kind.FILL && !hasWritten));
         if (changes.isEmpty()) {
@@ -238,7 +256,7 @@ final class CacheChanges implements JoinedResource {
         }
         changes.stream()
                 .filter(change -> change.kind == Kind.PENDING_PUT || (hasWritten && change.kind == Kind.PUT))
-                .map(change -> change.region.name())
+                .map(change -> change.region)
                 .distinct()
                 .forEach(this::warnOfPut);
         Completion completion = new Completion();
@@ -252,19 +270,29 @@ final class CacheChanges implements JoinedResource {
         }
     }
 
-    private void warnOfPut(String cache) {
+    private void warnOfPut(Region region) {
+        if (!region.isReloadable().getAsBoolean()) {
+            warnings.report(
+                    logger,
+                    ("A distributed transaction puts a value into cache '%s', which no @Cacheable method uses. The entry is never evicted"
+                                    + " for a rollback, because it may be the only copy.")
+                            .formatted(region.name()),
+                    "If it mirrors database rows, load it with @Cacheable, or evict it instead of putting it.");
+            return;
+        }
         warnings.report(
                 logger,
                 ("A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache"
                                 + " can keep the older value.")
-                        .formatted(cache),
+                        .formatted(region.name()),
                 "For values that mirror database rows, use @CacheEvict instead of @CachePut.");
     }
 
     /** The result of a lookup is cached at once or never, because other requests can change and evict its row before the outcome. */
     private void postponed(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
         if (!isFill) {
-            Change change = add(Kind.PENDING_PUT, region, put, region.eviction(key));
+            Runnable undo = region.isReloadable().getAsBoolean() ? region.eviction(key) : CacheChanges::nothing;
+            Change change = add(Kind.PENDING_PUT, region, put, undo);
             change.pending = new SimpleValueWrapper(value);
             index(key, change);
             LocalRollback.current().puts.add(change);
@@ -286,9 +314,9 @@ final class CacheChanges implements JoinedResource {
         }
         warnings.report(
                 logger,
-                "A distributed transaction changes more than %d cache entries. Whole caches are cleared instead of further entries when it ends."
+                "A distributed transaction changes more than %d cache entries. Further entries are not corrected when it ends; their caches are cleared instead, if they can be loaded again."
                         .formatted(CHANGES_MAX),
-                "Split the transaction if these caches hold values that cannot be loaded again.");
+                "Split the transaction.");
         return true;
     }
 
@@ -408,9 +436,11 @@ final class CacheChanges implements JoinedResource {
 
         @Override
         public boolean needsOutcome() {
-            return changes.stream()
-                    .anyMatch(
-                            change -> change.kind == Kind.PENDING_PUT || (hasWritten && change.kind != Kind.EVICTION));
+            return changes.stream().anyMatch(change -> switch (change.kind) {
+                case EVICTION -> false;
+                case FILL, PENDING_PUT -> true;
+                case PUT -> hasWritten && change.region.isReloadable().getAsBoolean();
+            });
         }
 
         /** An initiator that has stopped waiting for a branch gets {@link #afterCompletion} once that branch has committed too. */

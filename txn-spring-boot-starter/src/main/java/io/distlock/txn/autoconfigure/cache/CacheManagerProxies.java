@@ -12,7 +12,6 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
@@ -30,18 +29,20 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tracks the caches that code obtains from a manager inside a distributed transaction. Each proxy extends the class of its target, so
- * injection and casts keep working. Thread-safe.
+ * Tracks the caches that code obtains from a manager inside a distributed transaction. Each proxy extends the class of its target, and
+ * has a copy of its fields, so injection, casts and reflection keep working. Thread-safe.
  */
 final class CacheManagerProxies {
 
     private static final Log logger = LogFactory.getLog(CacheManagerProxies.class);
 
+    private final ReloadableCaches reloadable;
     private final StrictMode warnings;
     private final SpringObjenesis objenesis = new SpringObjenesis();
     private final Map<Class<?>, Class<?>> subclasses = new ConcurrentHashMap<>();
 
-    CacheManagerProxies(StrictMode warnings) {
+    CacheManagerProxies(ReloadableCaches reloadable, StrictMode warnings) {
+        this.reloadable = reloadable;
         this.warnings = warnings;
     }
 
@@ -66,8 +67,13 @@ final class CacheManagerProxies {
         factory.addAdvisor(advisor);
         factory.setFrozen(true); // other methods then call the target directly
         try {
-            return factory.getProxy(manager.getClass().getClassLoader());
-        } catch (AopConfigException e) {
+            Object proxy = factory.getProxy(manager.getClass().getClassLoader());
+            Class<?> type = proxy.getClass().getSuperclass();
+            if (type.isInstance(manager)) { // unless it is an interface proxy itself
+                copyFields(type, manager, proxy);
+            }
+            return proxy;
+        } catch (RuntimeException | LinkageError e) {
             return untracked(manager, "it cannot be subclassed");
         }
     }
@@ -97,18 +103,22 @@ final class CacheManagerProxies {
         try {
             Factory proxy = (Factory)
                     objenesis.newInstance(subclasses.computeIfAbsent(cache.getClass(), CacheManagerProxies::subclass));
-            ReflectionUtils.doWithFields(
-                    cache.getClass(),
-                    field -> {
-                        field.setAccessible(true);
-                        field.set(proxy, field.get(cache));
-                    },
-                    field -> !Modifier.isStatic(field.getModifiers()));
-            proxy.setCallback(0, new Forwarding(new TrackedCache(cache, false, warnings)));
+            copyFields(cache.getClass(), cache, proxy);
+            proxy.setCallback(0, new Forwarding(new TrackedCache(cache, false, reloadable, warnings)));
             return proxy;
         } catch (RuntimeException | LinkageError e) {
             return untracked(cache, "it cannot be subclassed");
         }
+    }
+
+    private static void copyFields(Class<?> type, Object target, Object proxy) {
+        ReflectionUtils.doWithFields(
+                type,
+                field -> {
+                    field.setAccessible(true);
+                    field.set(proxy, field.get(target));
+                },
+                field -> !Modifier.isStatic(field.getModifiers()));
     }
 
     private static boolean failsOnProxy(Method method) {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -26,13 +27,16 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
 
     private final BeanFactory beans;
     private final StrictMode warnings = new StrictMode(false);
-    private final CacheManagerProxies managers = new CacheManagerProxies(warnings);
+    private final ReloadableCaches reloadable;
+    private final CacheManagerProxies managers;
 
     /** Spring rejects the replacement of a bean that it has already injected into a circular reference. */
     private final Set<String> injectedEarly = ConcurrentHashMap.newKeySet();
 
-    CachePostProcessor(BeanFactory beans) {
+    CachePostProcessor(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
+        this.reloadable = new ReloadableCaches(beans);
+        this.managers = new CacheManagerProxies(reloadable, warnings);
     }
 
     @Override
@@ -73,7 +77,7 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
                     : managers.proxy(manager);
         }
         if (bean.getClass() == CacheInterceptor.class && !isInjected) {
-            return new TrackingCacheInterceptor((CacheInterceptor) bean, beans, warnings);
+            return new TrackingCacheInterceptor((CacheInterceptor) bean, beans, reloadable, warnings);
         }
         if (HAS_MYBATIS) {
             MyBatisCaches.install(bean, warnings);

@@ -80,7 +80,7 @@ final class MyBatisCaches implements Interceptor {
 
     /** MyBatis does not require a cache to remove single entries. */
     private static Region regionOf(Cache cache) {
-        return new Region(cache.getId(), cache, key -> cache.clear(), cache::clear, key -> () -> {}, key -> null);
+        return Region.whole(cache.getId(), cache, cache::clear);
     }
 
     private final class SessionCaches extends TransactionalCacheManager {

@@ -8,25 +8,39 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.util.ClassUtils;
 
 /** Reports the use of a Spring cache to the calling thread's transaction, if any, so the application may keep it. Thread-safe. */
 final class TrackedCache implements Cache {
 
+    private static final boolean HAS_JCACHE =
+            ClassUtils.isPresent("javax.cache.Cache", TrackedCache.class.getClassLoader());
+
     private final Cache target;
+    private final boolean loads;
     private final boolean isLookup;
     private final StrictMode warnings;
     private final Region region;
 
     /** @param isLookup whether it serves {@code @Cacheable} */
-    TrackedCache(Cache target, boolean isLookup, StrictMode warnings) {
+    TrackedCache(Cache target, boolean isLookup, ReloadableCaches reloadable, StrictMode warnings) {
+        Object storage = storageOf(target);
+        this.loads = isLoading(storage.getClass()) || (HAS_JCACHE && OfJCache.readsThrough(storage));
         this.target = target;
         this.isLookup = isLookup;
         this.warnings = warnings;
         this.region = new Region(
-                target.getName(), storageOf(target), this::evictAndWait, this::clearAndWait, this::backup, this::read);
+                target.getName(),
+                storage,
+                this::evictAndWait,
+                this::clearAndWait,
+                this::backup,
+                this::read,
+                () -> isLookup || loads || reloadable.includes(target.getName()));
     }
 
     Cache target() {
@@ -163,7 +177,7 @@ final class TrackedCache implements Cache {
     /** A cache with its own loader never misses, so it loads the entry for this read alone. */
     private @Nullable ValueWrapper privateValue(Object key) {
         ValueWrapper pending = pending(key);
-        if (pending != null || !mayLoad(region.storage())) {
+        if (pending != null || !loads) {
             return pending;
         }
         target.evictIfPresent(key);
@@ -200,7 +214,7 @@ final class TrackedCache implements Cache {
         CacheChanges changes = CacheChanges.current(warnings);
         if (changes != null) {
             changes.read(region, key);
-            if (mayLoad(region.storage())) {
+            if (loads) {
                 changes.filled(region, key);
             }
         }
@@ -211,20 +225,12 @@ final class TrackedCache implements Cache {
         return present == null ? () -> {} : () -> target.put(key, present.get());
     }
 
-    private static boolean mayLoad(Object storage) {
-        for (Class<?> type = storage.getClass(); type != null; type = type.getSuperclass()) {
-            if (isLoading(type)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Caffeine's and Guava's loading caches, and JCache, which can read through. */
-    private static boolean isLoading(Class<?> type) {
-        return type.getSimpleName().equals("LoadingCache")
-                || type.getName().equals("javax.cache.Cache")
-                || Stream.of(type.getInterfaces()).anyMatch(TrackedCache::isLoading);
+    /** Caffeine's and Guava's loading caches. */
+    private static boolean isLoading(@Nullable Class<?> type) {
+        return type != null
+                && (type.getSimpleName().equals("LoadingCache")
+                        || isLoading(type.getSuperclass())
+                        || Stream.of(type.getInterfaces()).anyMatch(TrackedCache::isLoading));
     }
 
     /** Serves one read, with Spring's type checks and exceptions. */
@@ -242,6 +248,20 @@ final class TrackedCache implements Cache {
             return Objects.requireNonNullElse(cache.getNativeCache(), cache);
         } catch (RuntimeException notImplemented) {
             return cache;
+        }
+    }
+
+    /** Separate, because its classes may be missing. */
+    private static final class OfJCache {
+
+        @SuppressWarnings("unchecked")
+        static boolean readsThrough(Object storage) {
+            try {
+                return storage instanceof javax.cache.Cache<?, ?> cache
+                        && cache.getConfiguration(CompleteConfiguration.class).isReadThrough();
+            } catch (RuntimeException notAvailable) {
+                return false;
+            }
         }
     }
 }

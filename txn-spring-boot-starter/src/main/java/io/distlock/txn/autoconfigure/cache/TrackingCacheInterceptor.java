@@ -21,9 +21,12 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
     @Serial
     private static final long serialVersionUID = 1L;
 
+    private final transient ReloadableCaches reloadable;
     private final transient StrictMode warnings;
 
-    TrackingCacheInterceptor(CacheInterceptor original, BeanFactory beans, StrictMode warnings) {
+    TrackingCacheInterceptor(
+            CacheInterceptor original, BeanFactory beans, ReloadableCaches reloadable, StrictMode warnings) {
+        this.reloadable = reloadable;
         this.warnings = warnings;
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
@@ -34,14 +37,17 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
         CacheChanges changes = CacheChanges.enclosing(warnings);
-        if (changes == null) {
-            return super.getCaches(context, resolver);
-        }
         boolean isLookup = context.getOperation() instanceof CacheableOperation;
-        try (Scope untracked = changes.delegate()) {
-            return super.getCaches(context, resolver).stream()
-                    .map(cache -> new TrackedCache(cache, isLookup, warnings))
-                    .toList();
+        try (Scope untracked = changes == null ? () -> {} : changes.delegate()) {
+            Collection<? extends Cache> caches = super.getCaches(context, resolver);
+            if (isLookup) {
+                caches.forEach(cache -> reloadable.usedByLookup(cache.getName()));
+            }
+            return changes == null
+                    ? caches
+                    : caches.stream()
+                            .map(cache -> new TrackedCache(cache, isLookup, reloadable, warnings))
+                            .toList();
         }
     }
 

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.database;
 import io.distlock.spring.LibraryInternals;
 import jakarta.persistence.PersistenceException;
 import java.util.List;
+import java.util.Locale;
 import org.apache.commons.logging.LogFactory;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
@@ -33,6 +34,14 @@ public final class HibernateSessions {
     /** Whether a resource of the thread holds a persistence context. */
     public static boolean isPersistenceContext(@Nullable Object resource) {
         return ARE_POSSIBLE && resource instanceof EntityManagerHolder;
+    }
+
+    /** Returns the table of one of Hibernate's query spaces, unqualified and in lower case. */
+    public static String tableOf(String space) {
+        return space.substring(space.lastIndexOf('.') + 1)
+                .replace("\"", "")
+                .replace("`", "")
+                .toLowerCase(Locale.ROOT);
     }
 
     /** Warns if Hibernate is present, but lacks a method that the named class calls. */

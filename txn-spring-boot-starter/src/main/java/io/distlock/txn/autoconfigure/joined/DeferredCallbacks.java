@@ -33,13 +33,6 @@ final class DeferredCallbacks {
         added.add(synchronization);
     }
 
-    /** Ignores one that equals an earlier one. */
-    void defer(TransactionSynchronization synchronization) {
-        if (!deferred.contains(synchronization)) {
-            deferred.add(synchronization);
-        }
-    }
-
     /** Takes the after-callbacks of a local transaction, with the resources that they would have unbound at its completion. */
     void takeFromThread(Predicate<TransactionSynchronization> filter, Set<Object> boundBefore) {
         DetachedCallbacks taken = DetachedCallbacks.take(filter);

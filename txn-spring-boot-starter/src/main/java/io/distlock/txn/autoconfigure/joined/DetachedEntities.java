@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.Arrays;
@@ -7,7 +8,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -94,7 +94,7 @@ final class DetachedEntities {
                 .map(managed -> managed.getValue().getPersister())
                 .distinct()
                 .flatMap(persister -> Stream.of(persister.getSynchronizedQuerySpaces()))
-                .map(table -> table.replaceAll(".*\\.|[\"`]", "").toLowerCase(Locale.ROOT));
+                .map(HibernateSessions::tableOf);
     }
 
     /** Empty for another provider. */

@@ -1,7 +1,9 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.cache.SecondLevelCaches;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import java.util.ArrayDeque;
@@ -34,6 +36,8 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
 
     private final List<PlatformTransactionManager> managers = new CopyOnWriteArrayList<>();
     private final List<PlatformTransactionManager> joining = new CopyOnWriteArrayList<>();
+
+    private final SecondLevelCaches caches = new SecondLevelCaches();
 
     private Set<String> excluded = Set.of();
     private @Nullable BeanFactory beans;
@@ -74,9 +78,11 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
         return observed;
     }
 
-    /** Those that are neither excluded nor exempt. */
-    List<PlatformTransactionManager> joining() {
-        return joining;
+    /** Tracks the second-level caches of the JPA managers that are neither excluded nor exempt. */
+    void trackCaches(ThreadTransaction thread) {
+        if (LocalTransactionStack.HAS_JPA) {
+            JpaWork.factoriesOf(joining).forEach(factory -> caches.track(factory, thread));
+        }
     }
 
     private LocalTransactionStack.Kind kindOf(String name, DataSource dataSource) {

@@ -70,6 +70,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         this.work = new JoinedWork(transaction, this);
         this.locals = new LocalTransactionStack(transaction, work, callbacks, setup, this::acceptsWork);
         setup.lockWait().of(transaction.id()).ifPresent(work.lockWaits()::limitAcrossServices);
+        setup.managers().trackCaches(thread);
         this.enclosing = suspendsLocal ? setup.managers().suspendLocalTransactions() : NOTHING;
         bind();
     }
@@ -297,6 +298,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public boolean hasUncommittedWrites(boolean hasBranches) {
         return work.hasWritten() || work.otherBranches() != 0;
+    }
+
+    @Override
+    public boolean mayHaveWritten(Predicate<String> tables) {
+        return work.mayHaveWritten(tables);
     }
 
     @Override

@@ -188,14 +188,6 @@ final class JoinedWarnings {
                 "Declare it with a @Bean method on which no post-processor depends, or name it in distlock.txn.xa.non-xa-data-sources.");
     }
 
-    void secondLevelCache() {
-        lenient.report(
-                logger,
-                "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
-                        + " outcome, other threads can read uncommitted entities from it, or fill it with rows that become outdated.",
-                "Do not cache data that distributed transactions change.");
-    }
-
     /** Also dooms the transaction, because the application may catch the exception. */
     private void escapes(Transaction transaction, String what, String remedy) {
         try {

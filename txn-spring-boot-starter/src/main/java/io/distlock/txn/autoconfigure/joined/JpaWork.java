@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.txn.autoconfigure.cache.SecondLevelCache;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -14,13 +14,11 @@ final class JpaWork {
 
     private JpaWork() {}
 
-    /** A second-level cache is filled from the branch, and by other requests with older rows, so it is cleared after either outcome. */
-    static Optional<TransactionSynchronization> cacheEviction(Object manager) {
-        EntityManagerFactory factory =
-                manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null;
-        return factory != null && SecondLevelCache.isUsedBy(factory)
-                ? Optional.of(SecondLevelCache.clearedAfterOutcome(factory))
-                : Optional.empty();
+    static Stream<EntityManagerFactory> factoriesOf(List<?> managers) {
+        return managers.stream()
+                .flatMap(manager -> Stream.ofNullable(
+                        manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null))
+                .distinct();
     }
 
     /**

@@ -24,7 +24,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -67,7 +66,7 @@ final class LocalTransactionStack {
         }
     }
 
-    private static final boolean HAS_JPA = Stream.of(
+    static final boolean HAS_JPA = Stream.of(
                     "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
             .allMatch(type -> ClassUtils.isPresent(type, LocalTransactionStack.class.getClassLoader()));
 
@@ -76,7 +75,6 @@ final class LocalTransactionStack {
     private final DeferredCallbacks callbacks;
     private final JoinedWarnings warnings;
     private final BooleanSupplier acceptsWork;
-    private final JoinedManagers managers;
     private final JoinedDataSources dataSources;
     private final Optional<MethodContexts> contexts;
 
@@ -109,7 +107,6 @@ final class LocalTransactionStack {
         this.work = work;
         this.callbacks = callbacks;
         this.warnings = setup.warnings();
-        this.managers = setup.managers();
         this.dataSources = setup.dataSources();
         this.contexts = HAS_JPA
                 ? Optional.of(new MethodContexts(
@@ -310,14 +307,6 @@ final class LocalTransactionStack {
             warnings.routeOfCallback(transaction);
         }
         contexts.ifPresent(MethodContexts::detach);
-        if (HAS_JPA && work.hasWritten()) {
-            for (PlatformTransactionManager manager : managers.joining()) {
-                JpaWork.cacheEviction(manager).ifPresent(eviction -> {
-                    warnings.secondLevelCache();
-                    callbacks.defer(eviction);
-                });
-            }
-        }
     }
 
     /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.TransactionCoordinator.Scope;
+import java.util.function.Predicate;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /**
@@ -59,6 +60,11 @@ public interface ConnectionWork extends JoinedResource {
      */
     default boolean hasUncommittedWrites(boolean hasBranches) {
         return hasBranches;
+    }
+
+    /** Whether uncommitted SQL may have changed a matching table, unqualified and in lower case. False if the mode does not read SQL. */
+    default boolean mayHaveWritten(Predicate<String> tables) {
+        return false;
     }
 
     // -- messages

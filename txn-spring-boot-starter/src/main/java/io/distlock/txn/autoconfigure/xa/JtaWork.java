@@ -26,15 +26,14 @@ final class JtaWork implements ConnectionWork {
     /** Present in an incoming call, if the application has JPA. */
     private final Optional<PersistenceContexts> contexts;
 
-    private final JtaSecondLevelCaches caches;
-
     private Runnable resumeSessions = () -> {};
     private @Nullable DataAccessException flushFailure;
 
     JtaWork(XaTransaction transaction, FlushFailures flushFailures, JtaSecondLevelCaches caches, StrictMode strict) {
         this.transaction = transaction;
-        this.caches = caches;
-
+        if (HAS_JPA) {
+            ThreadTransaction.current().ifPresent(caches::track);
+        }
         this.flushFailures = flushFailures;
         this.contexts = HAS_JPA && transaction.transaction() instanceof IncomingCall
                 ? Optional.of(new PersistenceContexts(strict))
@@ -113,9 +112,6 @@ final class JtaWork implements ConnectionWork {
     /** An incoming call learns its outcome later, through Spring's synchronizations. */
     @Override
     public void ending() {
-        if (HAS_JPA) {
-            ThreadTransaction.current().ifPresent(caches::ending);
-        }
         if (transaction.transaction() instanceof IncomingCall call
                 && call.rollbackCause().isEmpty()
                 && TransactionSynchronizationManager.isSynchronizationActive()) {

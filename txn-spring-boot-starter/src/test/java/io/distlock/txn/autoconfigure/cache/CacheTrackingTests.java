@@ -20,6 +20,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
@@ -93,10 +94,11 @@ class CacheTrackingTests {
 
     @Test
     void tooManyEvictionsClearTheCache(CapturedOutput output) {
-        runner.run(context -> commit(context, cache -> {
-            IntStream.range(0, 10_100).forEach(cache::evict);
-            shared.put(10_099, "old");
-        }));
+        runner.withUserConfiguration(Annotated.class, Stock.class)
+                .run(context -> commit(context, cache -> {
+                    IntStream.range(0, 10_100).forEach(cache::evict);
+                    shared.put(10_099, "old");
+                }));
 
         assertThat(shared.getNativeCache()).isEmpty();
         assertThat(output).containsOnlyOnce("more than 10000 cache entries");
@@ -161,6 +163,11 @@ class CacheTrackingTests {
 
         @CacheEvict(cacheNames = "stock", key = "@key")
         public void take() {}
+
+        @Cacheable("stock")
+        public int free() {
+            return 100;
+        }
     }
 
     static final class FinalManager extends ConcurrentMapCacheManager {}

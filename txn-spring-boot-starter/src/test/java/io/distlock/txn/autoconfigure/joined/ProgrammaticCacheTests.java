@@ -1,27 +1,44 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
+import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.runner;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import javax.cache.configuration.CompleteConfiguration;
+import javax.cache.configuration.MutableConfiguration;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.SimpleCacheManager;
+import org.springframework.context.ApplicationContext;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -71,19 +88,22 @@ class ProgrammaticCacheTests {
 
     @Test
     void putIsReportedIfTheTransactionWrites(CapturedOutput output) {
-        with(new ConcurrentMapCache("stock")).run(context -> {
-            Runnable put =
-                    () -> context.getBean(CacheManager.class).getCache("stock").put("a", List.of("new"));
-            commit(context, put);
-            assertThat(output).doesNotContain("puts a value");
+        with(new ConcurrentMapCache("stock"))
+                .withUserConfiguration(Lookups.class)
+                .run(context -> {
+                    Runnable put = () -> context.getBean(CacheManager.class)
+                            .getCache("stock")
+                            .put("a", List.of("new"));
+                    commit(context, put);
+                    assertThat(output).doesNotContain("puts a value");
 
-            commit(context, () -> {
-                put.run();
-                JoinedApplication.insert(context.getBean(DataSource.class), "new");
-            });
+                    commit(context, () -> {
+                        put.run();
+                        JoinedApplication.insert(context.getBean(DataSource.class), "new");
+                    });
 
-            assertThat(output).contains("puts a value into cache 'stock'");
-        });
+                    assertThat(output).contains("puts a value into cache 'stock'");
+                });
     }
 
     @Test
@@ -168,6 +188,151 @@ class ProgrammaticCacheTests {
 
                     assertThat(caches.getCache("balance").get(1)).isNull();
                 });
+    }
+
+    @Test
+    void managerKeepsItsPrivateFields() {
+        with(new ConcurrentMapCache("stock")).run(context -> assertThat(
+                        new DirectFieldAccessor(context.getBean(CacheManager.class)).getPropertyValue("caches"))
+                .isNotNull());
+    }
+
+    @Test
+    void trackingCanBeDisabled() {
+        with(new ConcurrentMapCache("stock"))
+                .withPropertyValues("distlock.txn.caches.enabled=false")
+                .run(context -> assertThat(AopUtils.isAopProxy(context.getBean(CacheManager.class)))
+                        .isFalse());
+    }
+
+    @Test
+    void rollbackKeepsAPutThatNoLookupCanRestore(CapturedOutput output) {
+        Cache attempts = new ConcurrentMapCache("attempts");
+        with(attempts).withUserConfiguration(Lookups.class).run(context -> {
+            for (int i = 0; i < 5; i++) {
+                writeAndRollBack(context, "attempts", cache -> {
+                    Integer before = cache.get("card", Integer.class);
+                    cache.put("card", before == null ? 1 : before + 1);
+                });
+            }
+            writeAndRollBack(context, "attempts", cache -> cache.putIfAbsent("blocked", true));
+        });
+
+        assertThat(attempts.get("card", Integer.class)).isEqualTo(5);
+        assertThat(attempts.get("blocked")).isNotNull();
+        assertThat(output).contains("cache 'attempts', which no @Cacheable method uses");
+    }
+
+    @Test
+    void rollbackKeepsAPutAfterAClear() {
+        Cache carts = new ConcurrentMapCache("carts");
+        with(carts)
+                .run(context -> writeAndRollBack(context, "carts", cache -> {
+                    cache.clear();
+                    cache.put("a", "book");
+                }));
+
+        assertThat(carts.get("a", String.class)).isEqualTo("book");
+    }
+
+    @Test
+    void manyChangesDoNotClearACacheThatNoLookupCanRestore() {
+        Cache carts = new ConcurrentMapCache("carts");
+        carts.put("a", "book");
+
+        with(carts)
+                .run(context -> writeAndRollBack(context, "carts", cache -> {
+                    IntStream.range(0, 10_100).forEach(cache::evict);
+                    cache.put("b", "pen");
+                }));
+
+        assertThat(carts.get("a", String.class)).isEqualTo("book");
+    }
+
+    @Test
+    void rollbackEvictsAPutIntoACacheOfALookupThatHasNotRunYet() {
+        Cache stock = new ConcurrentMapCache("stock");
+        with(stock)
+                .withUserConfiguration(Lookups.class)
+                .run(context -> writeAndRollBack(context, "stock", cache -> cache.put("a", 99)));
+
+        assertThat(stock.get("a")).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackEvictsAReadOfAJCacheOnlyIfItReadsThrough(boolean isReadThrough) {
+        Cache carts = new JCache(isReadThrough);
+        carts.put("a", "book");
+
+        with(carts).run(context -> writeAndRollBack(context, "carts", cache -> cache.get("a")));
+
+        assertThat(carts.get("a") == null).isEqualTo(isReadThrough);
+    }
+
+    private static void writeAndRollBack(ApplicationContext context, String cache, Consumer<Cache> work) {
+        rollBack(context, () -> {
+            JoinedApplication.insert(context.getBean(DataSource.class), "new");
+            work.accept(context.getBean(CacheManager.class).getCache(cache));
+        });
+    }
+
+    @EnableCaching
+    static class Lookups {
+
+        @Cacheable("stock")
+        public int free(String sku) {
+            return 100;
+        }
+    }
+
+    /** Like Spring's adapter for JCache. */
+    static class JCache extends AbstractValueAdaptingCache {
+
+        private final Cache entries = new ConcurrentMapCache("carts");
+        private final javax.cache.Cache<Object, Object> provider = mock();
+
+        @SuppressWarnings("unchecked")
+        JCache(boolean isReadThrough) {
+            super(true);
+            when(provider.getConfiguration(CompleteConfiguration.class))
+                    .thenReturn(new MutableConfiguration<>().setReadThrough(isReadThrough));
+        }
+
+        @Override
+        public String getName() {
+            return entries.getName();
+        }
+
+        @Override
+        public Object getNativeCache() {
+            return provider;
+        }
+
+        @Override
+        protected @Nullable Object lookup(Object key) {
+            return entries.get(key, Object.class);
+        }
+
+        @Override
+        public <T> @Nullable T get(Object key, Callable<T> loader) {
+            return entries.get(key, loader);
+        }
+
+        @Override
+        public void put(Object key, @Nullable Object value) {
+            entries.put(key, value);
+        }
+
+        @Override
+        public void evict(Object key) {
+            entries.evict(key);
+        }
+
+        @Override
+        public void clear() {
+            entries.clear();
+        }
     }
 
     static class CountingManager extends ConcurrentMapCacheManager {

@@ -4,23 +4,28 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.distlock.concurrent.Waits;
-import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.assertj.core.api.SoftAssertions;
+import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.boot.spi.SessionFactoryOptions;
@@ -31,12 +36,13 @@ import org.hibernate.cache.spi.support.RegionFactoryTemplate;
 import org.hibernate.cache.spi.support.StorageAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.hibernate.SpringJtaPlatform;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -48,12 +54,11 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Hibernate fills its cache from the branch, and from other requests, so either outcome has to clear it. */
-@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+/** Hibernate updates its cache at a local commit, although the rows are not committed until the outcome. */
 class SecondLevelCacheTests {
 
     @Test
-    void rolledBackDataLeavesEveryRegion(CapturedOutput output) {
+    void rolledBackDataLeavesEveryRegion() {
         JoinedApplication.runner().withUserConfiguration(Cached.class).run(context -> {
             DataSource database = context.getBean(DataSource.class);
             EntityManager entities =
@@ -86,9 +91,6 @@ class SecondLevelCacheTests {
             });
             softly.assertThat(names.get()).as("query").isEmpty();
 
-            softly.assertThat(output.getAll().contains("second-level cache"))
-                    .as("warning")
-                    .isTrue();
             softly.assertAll();
         });
     }
@@ -133,6 +135,187 @@ class SecondLevelCacheTests {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void otherRequestsNeverGetUncommittedData(boolean commits) {
+        withWallets(wallets -> {
+            wallets.end(commits, () -> {
+                wallets.change(1, wallet -> {
+                    wallet.balance = 999;
+                    wallet.tags.add("rich");
+                });
+                assertThat(wallets.describe(1)).isEqualTo("999 [rich] [999]");
+                assertThat(elsewhere(() -> wallets.describe(1))).isEqualTo("100 [] [100]");
+                assertThat(wallets.describe(1)).isEqualTo("999 [rich] [999]");
+            });
+
+            assertThat(wallets.describe(1)).isEqualTo(commits ? "999 [rich] [999]" : "100 [] [100]");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rowThatSqlChangesIsNotCachedBeforeTheOutcome(boolean commits) {
+        withWallets(wallets -> {
+            wallets.end(commits, () -> {
+                wallets.jdbc.update("UPDATE wallet SET balance = 999");
+                assertThat(wallets.entities.find(Wallet.class, 3).balance).isEqualTo(999);
+                assertThat(elsewhere(() -> wallets.entities.find(Wallet.class, 3).balance))
+                        .isEqualTo(100);
+            });
+
+            assertThat(wallets.describe(1)).isEqualTo(commits ? "999 [] [999]" : "100 [] [100]");
+        });
+    }
+
+    @Test
+    void uncommittedEntitiesOfANonStrictCacheAreInvisible() {
+        withWallets(wallets -> {
+            wallets.end(true, () -> {
+                wallets.writing.executeWithoutResult(status -> wallets.entities.find(Draft.class, 1).balance = 999);
+                assertThat(elsewhere(() -> wallets.entities.find(Draft.class, 1).balance))
+                        .isEqualTo(100);
+                assertThat(wallets.entities.find(Draft.class, 1).balance).isEqualTo(999);
+            });
+
+            assertThat(wallets.entities.find(Draft.class, 1).balance).isEqualTo(999);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void entriesThatTheTransactionCannotOutdateStay(boolean commits) {
+        withWallets(wallets -> {
+            wallets.end(commits, () -> wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)"));
+            assertThat(wallets.queriesFor(() -> wallets.describe(1))).isZero();
+
+            wallets.end(commits, () -> wallets.change(1, wallet -> wallet.balance = 999));
+            assertThat(wallets.queriesFor(() -> wallets.entities.find(Wallet.class, 2)))
+                    .isZero();
+
+            wallets.describe(1);
+            assertThat(wallets.queriesFor(() -> wallets.entities.find(Wallet.class, 1)))
+                    .as("the changed entry is cached again")
+                    .isZero();
+        });
+    }
+
+    @Test
+    void transactionReadsCachedEntitiesOfOtherTables() {
+        withWallets(wallets -> wallets.end(true, () -> {
+            wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)");
+
+            assertThat(wallets.queriesFor(() -> wallets.describe(1))).isZero();
+        }));
+    }
+
+    @Test
+    void rollbackUnderJtaKeepsOtherEntities() {
+        JoinedApplication.runner()
+                .withPropertyValues("distlock.txn.xa.enabled=true")
+                .withUserConfiguration(CachedUnderJta.class)
+                .run(context -> {
+                    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                    insert(context.getBean(DataSource.class), "a");
+                    SharedEntityManagerCreator.createSharedEntityManager(factory)
+                            .find(Note.class, "a");
+
+                    rollBack(context, () -> insert(context.getBean(DataSource.class), "b"));
+
+                    assertThat(factory.getCache().contains(Note.class, "a")).isTrue();
+                });
+    }
+
+    private static void withWallets(Consumer<Wallets> test) {
+        JoinedApplication.runner()
+                .withUserConfiguration(Cached.class)
+                .run(context -> test.accept(new Wallets(context)));
+    }
+
+    private static <T> T elsewhere(Supplier<T> request) {
+        return Waits.join(CompletableFuture.supplyAsync(request, task -> new Thread(task).start()));
+    }
+
+    /** Three wallets. The first two are in the cache, with their collections and the result of a query. */
+    private static final class Wallets {
+
+        final ApplicationContext context;
+        final JdbcTemplate jdbc;
+        final EntityManager entities;
+        final TransactionTemplate writing;
+
+        Wallets(ApplicationContext context) {
+            this.context = context;
+            this.jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+            this.entities =
+                    SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+            this.writing = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            jdbc.execute("CREATE TABLE wallet (id INT PRIMARY KEY, balance INT); CREATE TABLE unmapped (id INT);"
+                    + " CREATE TABLE wallet_tags (wallet_id INT, tags VARCHAR(20));"
+                    + " INSERT INTO wallet VALUES (1, 100), (2, 100), (3, 100)");
+            describe(1);
+            describe(2);
+        }
+
+        void end(boolean commits, Runnable work) {
+            if (commits) {
+                assertThatNoException().isThrownBy(() -> JoinedApplication.commit(context, work));
+            } else {
+                rollBack(context, work);
+            }
+        }
+
+        void change(int id, Consumer<Wallet> change) {
+            writing.executeWithoutResult(status -> change.accept(entities.find(Wallet.class, id)));
+        }
+
+        String describe(int id) {
+            return writing.execute(status -> {
+                Wallet wallet = entities.find(Wallet.class, id);
+                List<Integer> queried = entities.createQuery(
+                                "SELECT w.balance FROM wallet w WHERE w.id = " + id, Integer.class)
+                        .setHint("org.hibernate.cacheable", true)
+                        .getResultList();
+                return wallet.balance + " " + wallet.tags + " " + queried;
+            });
+        }
+
+        long queriesFor(Runnable work) {
+            Statistics statistics = context.getBean(EntityManagerFactory.class)
+                    .unwrap(SessionFactory.class)
+                    .getStatistics();
+            statistics.setStatisticsEnabled(true);
+            long before = statistics.getPrepareStatementCount();
+            work.run();
+            return statistics.getPrepareStatementCount() - before;
+        }
+    }
+
+    @Entity(name = "wallet")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Wallet {
+
+        @Id
+        int id;
+
+        int balance;
+
+        @ElementCollection
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        Set<String> tags = new HashSet<>();
+    }
+
+    @Entity(name = "draft")
+    @Table(name = "wallet")
+    @Cache(usage = CacheConcurrencyStrategy.NONSTRICT_READ_WRITE)
+    static class Draft {
+
+        @Id
+        int id;
+
+        int balance;
+    }
+
     @Entity(name = "constant")
     @Table(schema = "tenant", name = "note")
     @Cache(usage = CacheConcurrencyStrategy.READ_ONLY)
@@ -171,7 +354,8 @@ class SecondLevelCacheTests {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(dataSource);
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            factory.setManagedTypes(PersistenceManagedTypes.of(Note.class.getName(), Constant.class.getName()));
+            factory.setManagedTypes(PersistenceManagedTypes.of(
+                    Note.class.getName(), Constant.class.getName(), Wallet.class.getName(), Draft.class.getName()));
             factory.setJpaPropertyMap(Map.of(
                     "hibernate.cache.region.factory_class", new Regions(), "hibernate.cache.use_query_cache", true));
             return factory;

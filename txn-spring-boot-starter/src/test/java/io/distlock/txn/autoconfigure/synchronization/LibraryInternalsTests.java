@@ -42,7 +42,8 @@ class LibraryInternalsTests {
                     .calledBy("io.distlock.txn.autoconfigure.database.HibernateSessions")
                     .calledBy("io.distlock.txn.autoconfigure.xa.HibernateFlushing")
                     .calledBy("io.distlock.txn.autoconfigure.joined.JpaWork")
-                    .calledBy("io.distlock.txn.autoconfigure.cache.SecondLevelCache")
+                    .calledBy("io.distlock.txn.autoconfigure.cache.HibernateCache")
+                    .calledBy("io.distlock.txn.autoconfigure.local.LocalEntities")
                     .checkOrWarn(
                             new NoOpLog() {
                                 @Override

@@ -1,0 +1,50 @@
+package io.distlock.txn.autoconfigure.cache;
+
+import io.distlock.spring.settings.StrictMode;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.util.ClassUtils;
+
+/** Makes JPA second-level caches follow the outcome of distributed transactions. Thread-safe. */
+public final class SecondLevelCaches {
+
+    private static final boolean HAS_HIBERNATE =
+            ClassUtils.isPresent("org.hibernate.Session", SecondLevelCaches.class.getClassLoader());
+
+    private final StrictMode warnings = new StrictMode(false);
+    private final Map<EntityManagerFactory, Optional<HibernateCache>> tracked = new ConcurrentHashMap<>();
+
+    /** To be called before the transaction uses the factory. */
+    public void track(EntityManagerFactory factory, ThreadTransaction thread) {
+        if (!factory.isOpen()) {
+            return;
+        }
+        Optional<HibernateCache> hibernate = tracked.computeIfAbsent(
+                factory, any -> HAS_HIBERNATE ? HibernateCache.install(factory, warnings) : Optional.empty());
+        if (hibernate.isPresent()) {
+            hibernate.get().track(thread);
+        } else if (factory.getCache() != null) {
+            CacheChanges changes = CacheChanges.of(thread, warnings);
+            changes.beforeEnding(() -> clearLater(factory, thread, changes));
+        }
+    }
+
+    /** JPA alone cannot tell which entries a transaction affects. Under JTA, the provider follows a commit by itself. */
+    private void clearLater(EntityManagerFactory factory, ThreadTransaction thread, CacheChanges changes) {
+        Region all = Region.whole("JPA", factory, () -> factory.getCache().evictAll());
+        if (!thread.work().runsLocalTransactions()) {
+            changes.filled(all, CacheChanges.ALL);
+        } else if (thread.work().mayHaveWritten(table -> true)) {
+            changes.evictLater(all, CacheChanges.ALL, all.clear());
+            warnings.report(
+                    LogFactory.getLog(SecondLevelCaches.class),
+                    "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
+                            + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
+                    "Do not cache data that distributed transactions change.");
+        }
+    }
+}
