@@ -103,6 +103,19 @@ class SurroundingCodeIT {
         assertThat(output).contains("uses the ThreadLocal " + OrdinaryService.class.getName() + ".TENANT");
     }
 
+    @Test
+    void completeRollbackOfACallIsNotReportedAfterTheServiceHasBegunTransactions(CapturedOutput output)
+            throws Exception {
+        Cluster.inTransaction(stock.context, () -> stock.insert("own"));
+
+        rollBack(stock, () -> stock.template().executeWithoutResult(status -> {
+            stock.insert("undone");
+            status.setRollbackOnly();
+        }));
+
+        assertThat(output.getOut()).doesNotContain("may remain");
+    }
+
     @TestFactory
     Stream<DynamicTest> joinedConnections(CapturedOutput output) {
         Map<String, ThrowingConsumer<OrdinaryService>> cases = new LinkedHashMap<>();

@@ -35,4 +35,10 @@ final class MarkedWork implements SessionWork {
             return e.getCause() instanceof SQLException cause && cause.getErrorCode() == NO_SUCH_SAVEPOINT;
         }
     }
+
+    /** The pooled connection may next serve an XA branch, which sets no mark. */
+    @Override
+    public void end() {
+        mark = TransactionMark.NONE;
+    }
 }
