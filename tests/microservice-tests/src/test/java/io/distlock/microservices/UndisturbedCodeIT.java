@@ -36,6 +36,7 @@ import org.springframework.util.function.ThrowingConsumer;
 @ExtendWith(OutputCaptureExtension.class)
 class UndisturbedCodeIT {
     private static final ThreadLocal<String> OWN = new ThreadLocal<>();
+    private static final Mailer ASYNC_MAILER = Mailer.onOtherThread();
     private static Cluster cluster;
     private static OrdinaryService order;
     private static OrdinaryService stock;
@@ -62,6 +63,24 @@ class UndisturbedCodeIT {
     static void stop() {
         events.close();
         cluster.close();
+    }
+
+    static class Mailer {
+
+        /** Like the proxy of an {@code @Async} method. */
+        static Mailer onOtherThread() {
+            return new Mailer() {
+                @Override
+                void send() {
+                    CompletableFuture.runAsync(super::send, task -> new Thread(task).start())
+                            .join();
+                }
+            };
+        }
+
+        void send() {
+            TenantHolder.clear();
+        }
     }
 
     static class Listeners {
@@ -147,6 +166,40 @@ class UndisturbedCodeIT {
                                         .join();
                             }
                         })));
+        cases.put(
+                "cleanup in an asynchronous method",
+                service -> keeps(
+                        service,
+                        TenantHolder.CURRENT,
+                        () -> register(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                ASYNC_MAILER.send();
+                            }
+                        })));
+        cases.put("callback that reads and removes the tenant", service -> {
+            List<String> seen = new CopyOnWriteArrayList<>();
+            commit(
+                    service,
+                    () -> service.required(() -> {
+                        TenantHolder.set("acme");
+                        service.insert("a");
+                        register(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                seen.add(TenantHolder.CURRENT.get());
+                                TenantHolder.clear();
+                            }
+                        });
+                    }));
+            Cluster.eventually(() -> assertThat(seen).containsExactly("acme"));
+            assertThat(TenantHolder.CURRENT.get()).isNull();
+        });
+        Stream.of(PartlyMissingCallback.class, PartlyMissingCallback.WithOwnField.class)
+                .forEach(type -> cases.put(
+                        "field of a missing library in " + type.getSimpleName(),
+                        service -> keeps(
+                                service, TenantHolder.CURRENT, () -> register(PartlyMissingCallback.create(type)))));
         cases.put("lambda that reads the tenant", service -> {
             List<String> seen = new CopyOnWriteArrayList<>();
             keeps(service, TenantHolder.CURRENT, () -> Listeners.recordTenant(seen));

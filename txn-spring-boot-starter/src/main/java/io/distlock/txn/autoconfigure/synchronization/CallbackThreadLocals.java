@@ -25,9 +25,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The thread-local values of callbacks that run later than Spring would run them. A value that a callback resets, such as the list of an
- * after-commit executor, leaves the thread with it. Otherwise, the next transaction there would add to a list that nothing runs. Confined to one
- * thread at a time.
+ * The thread-local values of callbacks that run later than Spring would run them. A callback's own list or flag that it resets, such as the list
+ * of an after-commit executor, leaves the thread with it. Otherwise, the next transaction there would add to a list that nothing runs. Any other
+ * value stays, and the callback gets a copy if it is immutable. Confined to one thread at a time.
  */
 final class CallbackThreadLocals {
 
@@ -54,18 +54,26 @@ final class CallbackThreadLocals {
 
     static CallbackThreadLocals take(List<TransactionSynchronization> synchronizations) {
         CallbackThreadLocals taken = new CallbackThreadLocals();
-        synchronizations.forEach(taken::inspect);
-
+        for (TransactionSynchronization synchronization : synchronizations) {
+            try {
+                taken.inspect(synchronization);
+            } catch (RuntimeException | LinkageError e) {
+                logger.debug("Cannot inspect " + synchronization.getClass().getName(), e);
+            }
+        }
         taken.unsafe.forEach(CallbackThreadLocals::warn);
         return taken;
     }
 
-    /** Runs a callback with the values, keeps its changes for the next one, and restores those of this thread. */
+    /** Runs a callback with the values, and keeps its changes for the next one. Restores those of this thread, unless it has changed a copy. */
     void apply(Runnable callback) {
+        Map<ThreadLocal<?>, @Nullable Object> given = new HashMap<>(values);
         swap();
         try {
             callback.run();
         } finally {
+            values.replaceAll((local, own) ->
+                    moved.contains(local) || Objects.equals(local.get(), given.get(local)) ? own : local.get());
             swap();
         }
     }
@@ -84,17 +92,15 @@ final class CallbackThreadLocals {
     private void inspect(TransactionSynchronization synchronization) {
         if (SynchronizationKind.EVENT_LISTENER.matches(synchronization)) {
             SpringInternals.listenerMethodOf(synchronization)
-                    .ifPresent(method ->
-                            take(method.getDeclaringClass(), Pattern.quote(method.getName()), List.of(), false));
+                    .ifPresent(method -> take(method.getDeclaringClass(), Pattern.quote(method.getName()), List.of()));
         } else if (ThreadLocalScan.isOfApplication(synchronization.getClass())) {
             List<Object> reachable = withFields(synchronization);
-            take(ClassUtils.getUserClass(synchronization), "afterCommit|afterCompletion", reachable, true);
+            take(ClassUtils.getUserClass(synchronization), "afterCommit|afterCompletion", reachable);
             reachable.stream().filter(one -> one.getClass().isHidden()).forEach(this::inspectLambda);
         }
     }
 
-    /** @param alwaysRuns false for a listener, which depends on its phase and condition */
-    private void take(Class<?> callback, String methods, List<Object> owners, boolean alwaysRuns) {
+    private void take(Class<?> callback, String methods, List<Object> owners) {
         scan(callback, methods).forEach((field, use) -> {
             ThreadLocal<@Nullable Object> local = resolve(field, owners);
             if (local == null) {
@@ -105,14 +111,13 @@ final class CallbackThreadLocals {
                 return;
             }
             Object value = local.get();
-            boolean resets = use == Use.RESET || use == Use.MAY_RESET;
-            boolean moves = (use == Use.RESET && alwaysRuns)
-                    || (resets && ThreadLocalScan.isOwn(field, callback) && isBookkeeping(value));
+            boolean moves = use == Use.RESET && ThreadLocalScan.isOwn(field, callback) && isBookkeeping(value);
             // A mutable value that stays on this thread cannot be shared with another.
-            boolean isCopied = use == Use.READ && (value == null || isImmutable(value));
+            boolean isCopied = value == null || isImmutable(value);
             if (moves || isCopied) {
                 values.put(local, value);
-            } else if (value != null) {
+            }
+            if (value != null && !(isCopied && use == Use.READ)) {
                 unsafe.put(field, callback);
             }
             if (moves) {

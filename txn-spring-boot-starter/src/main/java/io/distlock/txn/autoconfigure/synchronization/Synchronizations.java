@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -8,7 +7,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Edits the synchronizations of the current thread, to which Spring only allows additions. */
 public final class Synchronizations {
@@ -72,7 +70,10 @@ public final class Synchronizations {
     }
 
     private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
-        Method method = ClassUtils.getMethodIfAvailable(type, name, parameters);
-        return method == null || method.getDeclaringClass() != TransactionSynchronization.class;
+        try {
+            return type.getMethod(name, parameters).getDeclaringClass() != TransactionSynchronization.class;
+        } catch (NoSuchMethodException | LinkageError cannotInspect) {
+            return true;
+        }
     }
 }

@@ -11,32 +11,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.Handle;
-import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the {@link ThreadLocal} fields that a callback uses, by reading its bytecode and that of the application methods it calls. Confined to
- * one thread.
+ * Finds the {@link ThreadLocal} fields that a callback uses, by reading its bytecode and that of the application methods it calls. The result is
+ * an estimate: a call may be skipped, overridden or run on another thread. Confined to one thread.
  */
 final class ThreadLocalScan {
 
     /** Each use overrides the earlier ones. */
     enum Use {
         READ,
-        /** The callback empties it, sets a constant, or removes it on some paths. */
-        MAY_RESET,
-        /** It always removes it. */
+        /** The callback can remove it, empty it or set a constant. */
         RESET,
         /** It sets other values. */
         CHANGE
@@ -66,11 +63,11 @@ final class ThreadLocalScan {
     /** @param methods selects by name where the scan begins */
     static Map<Field, Use> of(Class<?> callback, Predicate<String> methods) {
         ThreadLocalScan scan = new ThreadLocalScan(callback);
-        scan.scan(callback, (name, descriptor) -> methods.test(name), 0, false);
+        scan.scan(callback, (name, descriptor) -> methods.test(name), 0);
         return scan.uses;
     }
 
-    private void scan(Class<?> start, BiPredicate<String, String> methods, int depth, boolean isConditional) {
+    private void scan(Class<?> start, BiPredicate<String, String> methods, int depth) {
         for (Class<?> type = start; type != null && isOfApplication(type); type = type.getSuperclass()) {
             String owner = type.getName();
             try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
@@ -86,7 +83,7 @@ final class ThreadLocalScan {
                                             String @Nullable [] exceptions) {
                                         return methods.test(name, descriptor)
                                                         && visited.add(owner + "." + name + descriptor)
-                                                ? new Code(depth, isConditional)
+                                                ? new Code(depth)
                                                 : null;
                                     }
                                 },
@@ -103,13 +100,14 @@ final class ThreadLocalScan {
         }
     }
 
-    private Optional<Class<?>> load(String internalName) {
+    /** Empty for a library's class, and if the class or a type that it names is missing. */
+    private <T> Optional<T> load(String internalName, Function<Class<?>, @Nullable T> member) {
         String name = internalName.replace('/', '.');
         try {
             return LIBRARIES.matcher(name).lookingAt()
                     ? Optional.empty()
-                    : Optional.of(ClassUtils.forName(name, callback.getClassLoader()));
-        } catch (ClassNotFoundException | LinkageError optional) {
+                    : Optional.ofNullable(member.apply(ClassUtils.forName(name, callback.getClassLoader())));
+        } catch (ClassNotFoundException | RuntimeException | LinkageError optional) {
             return Optional.empty();
         }
     }
@@ -128,25 +126,18 @@ final class ThreadLocalScan {
     private final class Code extends MethodVisitor {
 
         private final int depth;
-        private final boolean isCalledConditionally;
-        private final Set<Label> passed = new HashSet<>();
-        private final Set<Label> conditionalTargets = new HashSet<>();
         private @Nullable Field loaded;
         private boolean hasLoadedVariable;
 
-        private boolean mayHaveLeft;
-
-        Code(int depth, boolean isCalledConditionally) {
+        Code(int depth) {
             super(SpringAsmInfo.ASM_VERSION);
             this.depth = depth;
-            this.isCalledConditionally = isCalledConditionally;
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            Field field = load(owner)
-                    .map(type -> ReflectionUtils.findField(type, name))
-                    .orElse(null);
+            Field field =
+                    load(owner, type -> ReflectionUtils.findField(type, name)).orElse(null);
             if (field != null && ThreadLocal.class.isAssignableFrom(field.getType())) {
                 loaded = field;
                 hasLoadedVariable = false;
@@ -161,50 +152,20 @@ final class ThreadLocalScan {
         }
 
         @Override
-        public void visitJumpInsn(int opcode, Label target) {
-            conditionalTargets.add(target);
-        }
-
-        @Override
-        public void visitTableSwitchInsn(int min, int max, Label fallback, Label... labels) {
-            mayHaveLeft = true;
-        }
-
-        @Override
-        public void visitLookupSwitchInsn(Label fallback, int[] keys, Label[] labels) {
-            mayHaveLeft = true;
-        }
-
-        @Override
-        public void visitInsn(int opcode) {
-            mayHaveLeft |= opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN;
-        }
-
-        @Override
-        public void visitLabel(Label label) {
-            passed.add(label);
-        }
-
-        @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (loaded != null) {
                 classify(loaded, owner, name);
             }
-            follow(owner, name, descriptor, isConditional());
+            follow(owner, name, descriptor);
         }
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {
                 if (argument instanceof Handle lambda) {
-                    follow(lambda.getOwner(), lambda.getName(), lambda.getDesc(), true);
+                    follow(lambda.getOwner(), lambda.getName(), lambda.getDesc());
                 }
             }
-        }
-
-        /** Whether a condition can skip the current instruction. */
-        private boolean isConditional() {
-            return isCalledConditionally || mayHaveLeft || !passed.containsAll(conditionalTargets);
         }
 
         private void classify(Field field, String owner, String method) {
@@ -212,21 +173,19 @@ final class ThreadLocalScan {
             boolean isOnContent = owner.startsWith("java/util/");
             if ((isOnField && method.equals("set") && hasLoadedVariable) || (isOnContent && method.equals("push"))) {
                 record(field, Use.CHANGE);
-            } else if (isOnField && method.matches("set|remove")) {
-                record(field, method.equals("remove") && !isConditional() ? Use.RESET : Use.MAY_RESET);
-            } else if (isOnContent && method.matches("clear|poll.*|pop")) {
-                record(field, Use.MAY_RESET);
+            } else if ((isOnField && method.matches("set|remove"))
+                    || (isOnContent && method.matches("clear|poll.*|pop"))) {
+                record(field, Use.RESET);
             }
         }
 
-        private void follow(String owner, String name, String descriptor, boolean isConditional) {
+        private void follow(String owner, String name, String descriptor) {
             if (depth < DEPTH_MAX && visited.size() < METHODS_MAX) {
-                load(owner)
+                load(owner, type -> type)
                         .ifPresent(type -> scan(
                                 type.isAssignableFrom(callback) ? callback : type,
                                 (found, signature) -> found.equals(name) && signature.equals(descriptor),
-                                depth + 1,
-                                isConditional));
+                                depth + 1));
             }
         }
     }
