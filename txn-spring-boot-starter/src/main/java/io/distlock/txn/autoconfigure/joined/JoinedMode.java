@@ -8,6 +8,9 @@ record JoinedMode(JoinedTransaction.Setup setup) implements ConnectionMode {
 
     @Override
     public void begun(ThreadTransaction transaction, boolean suspendsLocal) {
+        if (!suspendsLocal) {
+            RawConnections.obtainDelayed();
+        }
         transaction.attach(() -> new JoinedTransaction(transaction, setup, suspendsLocal));
     }
 

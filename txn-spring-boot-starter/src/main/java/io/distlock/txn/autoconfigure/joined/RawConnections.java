@@ -1,17 +1,21 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryInternals;
+import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.txn.xa.joined.JoinedWork;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -47,6 +51,15 @@ final class RawConnections {
             return !(connection instanceof JoinedWork.Handle) && !connection.isWrapperFor(JoinedWork.Handle.class);
         } catch (SQLException broken) {
             return false; // its next use fails too
+        }
+    }
+
+    /** Hibernate or a lazy proxy can delay the connection of a test's transaction, which would then join. A lazy router has no route yet. */
+    static void obtainDelayed() {
+        for (Object key : TransactionSynchronizationManager.getResourceMap().keySet()) {
+            if (key instanceof DataSource dataSource && !DataSourceKind.routesLazily(dataSource)) {
+                new JdbcTemplate(dataSource).execute((ConnectionCallback<?>) Connection::getMetaData);
+            }
         }
     }
 

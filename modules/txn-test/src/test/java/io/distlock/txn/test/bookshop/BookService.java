@@ -13,6 +13,11 @@ class BookService {
         this.books = books;
     }
 
+    @DistributedTransaction
+    public void add(String title, int copies) {
+        books.saveAndFlush(new Book(title, copies));
+    }
+
     /** Returns how many copies are left. */
     @DistributedLock(name = "book", key = "#title")
     @DistributedTransaction

@@ -14,6 +14,8 @@ import org.springframework.transaction.annotation.Transactional;
 @SpringBootTest(
         properties = {
             "spring.application.name=bookshop",
+            "spring.datasource.hikari.auto-commit=false",
+            "spring.jpa.properties.hibernate.connection.provider_disables_autocommit=true",
             "distlock.txn.services=bookshop",
             "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more"
         })
@@ -40,5 +42,13 @@ class TransactionalTestTests {
         assertThat(service.sell("Emma")).isEqualTo(1);
 
         assertThat(books.findAll()).extracting(Book::copies).containsExactly(1);
+    }
+
+    /** Hibernate obtains the test's connection only for the first statement. */
+    @Test
+    void annotatedMethodRunsTheFirstStatementOfTheTest() {
+        service.add("Emma", 3);
+
+        assertThat(books.findAll()).extracting(Book::copies).containsExactly(3);
     }
 }
