@@ -4,6 +4,7 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,12 +13,14 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.RawTargetAccess;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.cglib.proxy.Factory;
 import org.springframework.core.InfrastructureProxy;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Creates the proxies of pools and routers. A proxy has the class of its target, so injection by that type keeps working. */
 final class DataSourceProxies {
@@ -45,8 +48,16 @@ final class DataSourceProxies {
         factory.addInterface(PoolIdentity.class);
         int modifiers = target.getClass().getModifiers();
         factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
-        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(
-                (MethodInterceptor) invocation -> invoke(invocation, database, warnings, connections));
+        Field pool = isHikari(target) ? ReflectionUtils.findField(target.getClass(), "pool") : null;
+        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> {
+            Object result = invoke(invocation, database, warnings, connections);
+            // Spring Boot's pool metrics read this field of the bean, which HikariCP sets for the first connection.
+            Object bean = ((ProxyMethodInvocation) invocation).getProxy();
+            if (pool != null && factory.isProxyTargetClass() && pool.trySetAccessible() && pool.get(bean) == null) {
+                pool.set(bean, pool.get(target));
+            }
+            return result;
+        });
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
         ResourceKeyLookup lookup = new ResourceKeyLookup(target, warnings);

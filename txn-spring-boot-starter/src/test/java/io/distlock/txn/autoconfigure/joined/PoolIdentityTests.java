@@ -7,6 +7,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.jdbc.metadata.HikariDataSourcePoolMetadata;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -110,6 +112,20 @@ class PoolIdentityTests {
             rollBack(context, () -> router.getResolvedDataSources().values().forEach(pool -> insert(pool, "undone")));
 
             assertThat(notes(east)).isEmpty();
+        });
+    }
+
+    /** Spring Boot reads a private field for the metrics of active and idle connections. */
+    @Test
+    void hikariPoolKeepsItsMetadata() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(east);
+
+        managing(pool).run(context -> {
+            HikariDataSource bean = context.getBean(HikariDataSource.class);
+            insert(bean, "a");
+
+            assertThat(new HikariDataSourcePoolMetadata(bean).getIdle()).isPositive();
         });
     }
 
