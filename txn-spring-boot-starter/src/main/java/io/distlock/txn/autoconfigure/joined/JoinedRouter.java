@@ -119,7 +119,7 @@ final class JoinedRouter implements DataSourceProxies.Connections {
                     "The routing DataSource '%s' was initialized again while it selected a connection. Retry the request"
                             .formatted(name));
         }
-        return targets.isExempt(target) ? accepted(connection) : connection;
+        return targets.isExempt(target) ? accepted(connection, transaction) : connection;
     }
 
     private void joinTargets(AbstractRoutingDataSource spring) {
@@ -179,11 +179,15 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     }
 
     /** The router's transaction manager joins, and would otherwise report this connection as one that has escaped. */
-    private static Connection accepted(Connection exempt) {
+    private static Connection accepted(Connection exempt, JoinedTransaction transaction) {
         ProxyFactory factory = new ProxyFactory(Connection.class, (MethodInterceptor) invocation -> {
             if (invocation.getMethod().getName().equals("isWrapperFor")
                     && invocation.getArguments()[0] == JoinedWork.Handle.class) {
                 return true;
+            }
+            if (invocation.getMethod().getName().matches("createStatement|prepare.*|unwrap")
+                    && transaction.isJoining()) {
+                transaction.beforeStatement(); // otherwise, Spring keeps this route
             }
             return invocation.proceed();
         });

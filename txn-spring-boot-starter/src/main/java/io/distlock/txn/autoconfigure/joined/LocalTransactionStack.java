@@ -9,6 +9,7 @@ import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
 import io.distlock.txn.xa.joined.JoinedWork;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -86,6 +88,9 @@ final class LocalTransactionStack {
     private final Deque<Level> levels = new ArrayDeque<>();
 
     private final Map<DataSource, Route> routesOfCallbacks = new HashMap<>();
+
+    /** The routes of the last statement, if an enclosing call shares its connection. */
+    private List<Route> sharedRoutes = List.of();
 
     private boolean hasRolledBack;
 
@@ -188,7 +193,7 @@ final class LocalTransactionStack {
         contextsOfMethod().ifPresent(method -> method.beforeOtherWrite(tables));
     }
 
-    /** A user of a pool's proxy must not get the connection that a raw reference has left on the thread. */
+    /** A user of a pool's proxy must not get the connection that a raw reference, or a call without a statement, has left on the thread. */
     void beforeConnectionLookup(Object pool) {
         // Its NOT_SUPPORTED leaves no other trace where Spring has synchronization, but no local transaction.
         if (TransactionSynchronizationManager.isSynchronizationActive()
@@ -197,11 +202,14 @@ final class LocalTransactionStack {
                 && CallStack.includesUnobservedManager()) {
             warnings.unobservedManager(transaction);
         }
-        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder
-                && isRaw(holder)
-                && isJoining()) {
-            warnings.rawPool(transaction);
-            RawConnections.release(holder);
+        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder && isJoining()) {
+            if (isRaw(holder)) {
+                warnings.rawPool(transaction);
+                RawConnections.release(holder);
+            } else if (!holder.isOpen() && holder.getConnectionHandle() != null && isInDistributedMethod()) {
+                RawConnections.release(holder);
+                sharedRoutes = List.of();
+            }
         }
     }
 
@@ -213,8 +221,15 @@ final class LocalTransactionStack {
         reportUnobservedManager();
         if (TransactionSynchronizationManager.isSynchronizationActive() && isInDistributedMethod()) {
             reportUnknownPools();
+            if (sharedRoutes.stream().anyMatch(route -> route.changedTarget().isPresent())) {
+                warnings.difference(
+                        transaction,
+                        "changes the route between two statements that share a connection, as a MyBatis interceptor and its call do. Both use the first route.",
+                        "Run the inner statement with propagation REQUIRES_NEW.");
+            }
+            sharedRoutes = List.of();
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
-                    .forEach(TransactionSynchronization::suspend);
+                    .forEach(this::unbindUnlessShared);
             contexts.ifPresent(MethodContexts::followRoutes);
         }
     }
@@ -309,6 +324,31 @@ final class LocalTransactionStack {
         contexts.ifPresent(MethodContexts::detach);
     }
 
+    /** The first call that releases an unbound connection or session closes it, so it stays bound while an enclosing call holds it too. */
+    private void unbindUnlessShared(TransactionSynchronization session) {
+        List<Object> held = new ArrayList<>(
+                TransactionSynchronizationManager.getResourceMap().values());
+        session.suspend();
+        held.removeAll(TransactionSynchronizationManager.getResourceMap().values());
+        if (held.isEmpty() || !(held.get(0) instanceof ResourceHolderSupport holder)) {
+            return;
+        }
+        if (!holder.isOpen()) { // no call is left to close it
+            session.resume();
+            session.beforeCommit(false); // writes a pending batch
+            Synchronizations.release(List.of(session));
+            return;
+        }
+        holder.released();
+        boolean isShared = holder.isOpen();
+        holder.requested();
+        if (isShared) {
+            session.resume();
+            TransactionSynchronizationManager.registerSynchronization(session);
+            sharedRoutes = dataSources.currentRoutes().toList();
+        }
+    }
+
     /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */
     private void reportUnknownPools() {
         TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
@@ -373,12 +413,16 @@ final class LocalTransactionStack {
 
     /** Those of distlock know which commits are deferred. */
     private static boolean actsAfterCommit(TransactionExecutionListener listener) {
-        Class<?> implementer = ClassUtils.getMethod(
-                        listener.getClass(), "afterCommit", TransactionExecution.class, Throwable.class)
-                .getDeclaringClass();
-        return implementer != TransactionExecutionListener.class
-                && Stream.of("io.distlock.lock.", "io.distlock.txn.autoconfigure.messaging.")
-                        .noneMatch(implementer.getName()::startsWith);
+        try {
+            Class<?> implementer = listener.getClass()
+                    .getMethod("afterCommit", TransactionExecution.class, Throwable.class)
+                    .getDeclaringClass();
+            return implementer != TransactionExecutionListener.class
+                    && Stream.of("io.distlock.lock.", "io.distlock.txn.autoconfigure.messaging.")
+                            .noneMatch(implementer.getName()::startsWith);
+        } catch (NoSuchMethodException | LinkageError cannotInspect) {
+            return false;
+        }
     }
 
     private static boolean isIndependent(@Nullable Level level) {

@@ -413,6 +413,9 @@ final class JoinedHandle implements InvocationHandler {
 
     /** The driver's own API, such as PostgreSQL's COPY, can write. Its connection can also commit. */
     private @Nullable Object unwrap(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        if (isJoining()) {
+            work.context().beforeStatement();
+        }
         BorrowedConnection target = begin(SqlEffect.UNKNOWN);
         JoinedBranch branch = activeBranch().orElse(null);
         if (branch != null) {

@@ -40,7 +40,7 @@ public final class JoinedWork {
         /** Whether frameworks see a transaction now, although no local one is open, and therefore leave the commit to it. */
         boolean leavesCommitsToTransaction();
 
-        /** Called before a statement is created. */
+        /** Called before a statement is created, or joined work unwraps the driver's connection. */
         void beforeStatement();
 
         /** Called before a statement in auto-commit mode writes to the branch, with a test of the tables whose existing rows it may use, in lower case. */
