@@ -131,13 +131,17 @@ final class DataSourceInspection {
             return target == null ? List.of() : List.of(target);
         }
         List<DataSource> delegates = new ArrayList<>();
-        ReflectionUtils.doWithFields(
-                dataSource.getClass(),
-                field -> elements(field.get(dataSource))
-                        .filter(DataSource.class::isInstance)
-                        .map(DataSource.class::cast)
-                        .forEach(delegates::add),
-                field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+        try {
+            ReflectionUtils.doWithFields(
+                    dataSource.getClass(),
+                    field -> elements(field.get(dataSource))
+                            .filter(DataSource.class::isInstance)
+                            .map(DataSource.class::cast)
+                            .forEach(delegates::add),
+                    field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+        } catch (IllegalStateException | LinkageError missingType) {
+            // The remaining fields count as inaccessible.
+        }
         return delegates;
     }
 

@@ -116,9 +116,13 @@ final class DetachedEntities {
     private record Snapshot(Object entity, EntityPersister persister, List<Object> stored) {
 
         boolean isChanged() {
-            Object[] values = persister.getValues(entity);
-            Type[] types = persister.getPropertyTypes();
-            return IntStream.range(0, values.length).anyMatch(at -> differs(types[at], stored.get(at), values[at]));
+            try {
+                Object[] values = persister.getValues(entity);
+                Type[] types = persister.getPropertyTypes();
+                return IntStream.range(0, values.length).anyMatch(at -> differs(types[at], stored.get(at), values[at]));
+            } catch (RuntimeException | LinkageError ofGetterOrEquals) {
+                return false;
+            }
         }
 
         private static boolean differs(Type type, @Nullable Object stored, @Nullable Object value) {

@@ -39,17 +39,21 @@ final class Customizations {
         return Optional.ofNullable(ReflectionUtils.getField(field, target));
     }
 
-    /** Returns those of the named methods that the application's own classes declare, as {@code Class.method()}. */
+    /** Returns those of the named methods that the application's own classes declare, as {@code Class.method()}, as far as they can be inspected. */
     static Set<String> overrides(Object bean, Set<String> names) {
         Set<String> found = new TreeSet<>();
-        for (Class<?> type = ClassUtils.getUserClass(targetOf(bean));
-                type != Object.class && !isInLibrary(type) && !Proxy.isProxyClass(type);
-                type = type.getSuperclass()) {
-            for (Method method : type.getDeclaredMethods()) {
-                if (!method.isSynthetic() && names.contains(method.getName())) {
-                    found.add("%s.%s()".formatted(ClassUtils.getShortName(type), method.getName()));
+        try {
+            for (Class<?> type = ClassUtils.getUserClass(targetOf(bean));
+                    type != Object.class && !isInLibrary(type) && !Proxy.isProxyClass(type);
+                    type = type.getSuperclass()) {
+                for (Method method : type.getDeclaredMethods()) {
+                    if (!method.isSynthetic() && names.contains(method.getName())) {
+                        found.add("%s.%s()".formatted(ClassUtils.getShortName(type), method.getName()));
+                    }
                 }
             }
+        } catch (RuntimeException | LinkageError e) {
+            logger.debug("Cannot inspect " + bean.getClass().getName(), e);
         }
         return found;
     }

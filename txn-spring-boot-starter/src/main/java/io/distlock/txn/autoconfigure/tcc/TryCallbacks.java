@@ -36,7 +36,12 @@ final class TryCallbacks {
             return;
         }
         for (TransactionSynchronization synchronization : TransactionSynchronizationManager.getSynchronizations()) {
-            Optional<String> callback = afterCommitCallback(synchronization);
+            Optional<String> callback = Optional.empty();
+            try {
+                callback = afterCommitCallback(synchronization);
+            } catch (RuntimeException | LinkageError e) {
+                log.debug("Cannot inspect " + synchronization.getClass().getName(), e);
+            }
             if (callback.isPresent() && hasLocalTransaction(type)) {
                 strict.report(
                         log,

@@ -47,7 +47,11 @@ final class NestedMethodCheck implements SmartInitializingSingleton {
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
             if (bean != null && AopUtils.isAopProxy(bean)) {
-                check(AopUtils.getTargetClass(bean), attributes);
+                try {
+                    check(AopUtils.getTargetClass(bean), attributes);
+                } catch (RuntimeException | LinkageError e) {
+                    logger.debug("Cannot inspect bean " + name, e);
+                }
             }
         }
     }

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.rabbitmq.client.AMQP;
+import io.distlock.txn.autoconfigure.OptionalLibrary;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.StoredMessage;
@@ -83,6 +84,13 @@ class TemplateCustomizationTests {
         store(KEYED);
 
         assertThat(output).containsOnlyOnce("'template' can lose their order, because " + name + "=" + value);
+    }
+
+    @Test
+    void templateThatCannotBeInspectedIsAccepted() {
+        beans.registerSingleton("template", OptionalLibrary.missingFrom(Uninspectable.class, KafkaTemplate.class));
+
+        store(KEYED);
     }
 
     @Test
@@ -248,5 +256,16 @@ class TemplateCustomizationTests {
         protected Message convertMessageIfNecessary(Object object) {
             return super.convertMessageIfNecessary("[" + object + "]");
         }
+    }
+
+    public static class Uninspectable extends KafkaTemplate<Object, Object> {
+
+        public Uninspectable() {
+            super(new DefaultKafkaProducerFactory<>(Map.of(
+                    "key.serializer", StringSerializer.class,
+                    "value.serializer", StringSerializer.class)));
+        }
+
+        void use(OptionalLibrary library) {}
     }
 }

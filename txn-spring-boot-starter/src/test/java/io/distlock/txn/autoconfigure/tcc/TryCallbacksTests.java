@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
+import io.distlock.txn.autoconfigure.OptionalLibrary;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
@@ -82,6 +83,16 @@ class TryCallbacksTests {
             assertThat(output.getAll())
                     .containsOnlyOnce("Stock.reserve registered")
                     .contains("Listeners.after", "@Confirm");
+        });
+    }
+
+    @Test
+    void callbackThatCannotBeInspectedDoesNotFailTheTry() {
+        strict.run(context -> {
+            insideTry = () -> TransactionSynchronizationManager.registerSynchronization(
+                    OptionalLibrary.missingFrom(Uninspectable.class, TransactionSynchronization.class));
+
+            transact(context, context.getBean(Stock.class)::reserve);
         });
     }
 
@@ -188,5 +199,10 @@ class TryCallbacksTests {
         Payment(Runnable work) {
             super(work);
         }
+    }
+
+    public static class Uninspectable implements TransactionSynchronization {
+
+        void use(OptionalLibrary library) {}
     }
 }
