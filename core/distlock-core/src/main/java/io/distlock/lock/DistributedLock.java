@@ -72,7 +72,8 @@ public @interface DistributedLock {
     /**
      * Time after which the lock is released even if the method or its transaction is still running; {@link #onLost()} then applies. It
      * starts when the call has all its locks, and a reentrant call does not change it. A process that has crashed, is paused or cannot reach
-     * the store releases nothing, so its lock expires with the {@linkplain #leaseTime() lease}. Ignored with {@link LockMode#OPTIMISTIC}.
+     * the store releases nothing, so its lock expires with the {@linkplain #leaseTime() lease}. Once the check before a commit has passed, or
+     * a called service has voted, the lock lasts until the outcome. Ignored with {@link LockMode#OPTIMISTIC}.
      */
     String maxHoldTime() default "";
 

@@ -147,6 +147,15 @@ final class KeyQueue implements Waiter.Place {
         });
     }
 
+    void setPending(HeldLock handle, Object commit, boolean isPending) {
+        monitor.run(() -> {
+            if (holder == handle && !handle.grant().expired(services.now())) {
+                handle.grant().setPending(commit, isPending, services.now());
+                monitor.afterwards(() -> services.renewer().attend(handle.grant()));
+            }
+        });
+    }
+
     /**
      * Ends a handle.
      *

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NestedLock implements LockHandle {
 
-    private final AbstractLockHandle outermost;
+    final AbstractLockHandle outermost;
     private final AtomicBoolean released = new AtomicBoolean();
 
     NestedLock(AbstractLockHandle outermost) {

@@ -6,6 +6,8 @@ import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.Owner;
 import io.distlock.lock.spi.Renewal;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,9 @@ final class RemoteGrant {
 
     /** When the holder's maximum hold time ends the grant. The engine then releases it, so the store's lease need not be shortened. */
     private volatile long holdUntilNanos = LeaseRules.NEVER;
+
+    private final Set<Object> pendingCommits = new CopyOnWriteArraySet<>(); // they suspend that limit
+    private long holdLeftNanos;
 
     /** Until when this process keeps the lock although nobody here holds it; never while somebody does. */
     private volatile long keptUntilNanos = LeaseRules.NEVER;
@@ -221,13 +226,13 @@ final class RemoteGrant {
     }
 
     private long endNanos() {
-        return Math.min(deadlineNanos, holdUntilNanos);
+        return pendingCommits.isEmpty() ? Math.min(deadlineNanos, holdUntilNanos) : deadlineNanos;
     }
 
     /** Why the grant expired. */
     Loss expiry() {
         LockStoreException failure = renewalFailure;
-        if (holdUntilNanos <= deadlineNanos) {
+        if (pendingCommits.isEmpty() && holdUntilNanos <= deadlineNanos) {
             return new Loss(LockLostReason.MAX_HOLD_TIME);
         }
         return failure != null || renewalInFlight
@@ -284,6 +289,19 @@ final class RemoteGrant {
 
     void holdUntil(long untilNanos) {
         holdUntilNanos = untilNanos;
+        pendingCommits.clear();
+    }
+
+    /** If the limit passes during a commit, the holder keeps the time that it had left, so that it can still return. */
+    void setPending(Object commit, boolean isPending, long now) {
+        if (isPending) {
+            holdLeftNanos = pendingCommits.isEmpty() ? holdUntilNanos - now : holdLeftNanos;
+            pendingCommits.add(commit);
+        } else if (pendingCommits.equals(Set.of(commit)) && now >= holdUntilNanos) {
+            holdUntil(now + holdLeftNanos);
+        } else {
+            pendingCommits.remove(commit);
+        }
     }
 
     Duration asked() {

@@ -142,6 +142,52 @@ class MaxHoldTimeTests {
         assertThat(LockLostReason.of(held)).isEqualTo(LockLostReason.PROCESS_STALLED);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"EXCLUSIVE", "READ", "WRITE"})
+    @SuppressWarnings("try")
+    void suspendedLimitOfSeveralReenteredLocksResumesWithTheTimeLeft(LockMode mode) {
+        LockRequest both = LIMITED.withMode(mode).withKeys(List.of(REQUEST.key(), LockKey.of("stock", "sku-2")));
+        LockHandle outer = fixture.acquire(both);
+        fixture.pass(Duration.ofSeconds(1));
+        try (var ignored = outer.bind()) {
+            HoldLimit.setPending(fixture.acquire(both), "first", true);
+        }
+        HoldLimit.setPending(outer, "second", true);
+
+        HoldLimit.setPending(outer, "second", false);
+        HoldLimit.setPending(outer, "second", false);
+        fixture.pass(Duration.ofMinutes(5));
+        HoldLimit.setPending(outer, "first", false);
+
+        assertEndsAfter(MAX.minusSeconds(1), outer);
+    }
+
+    @Test
+    void suspensionThatEndsBeforeTheLimitDoesNotMoveIt() {
+        LockHandle held = fixture.acquire(LIMITED);
+        HoldLimit.setPending(held, "commit", true);
+        fixture.pass(Duration.ofSeconds(1));
+
+        HoldLimit.setPending(held, "commit", false);
+
+        assertEndsAfter(MAX.minusSeconds(1), held);
+    }
+
+    @Test
+    void suspensionDoesNotReviveALockOrPassToTheNextHolder() {
+        LockHandle first = fixture.acquire(LIMITED);
+        CompletableFuture<LockHandle> next = fixture.ask(LIMITED);
+        HoldLimit.setPending(first, "commit", true);
+        first.release();
+        LockHandle second = fixture.got(next);
+        fixture.process.pauseFor(MAX.multipliedBy(2));
+
+        fixture.pass(MAX);
+        HoldLimit.setPending(second, "late", true);
+
+        assertThat(second.isValid()).isFalse();
+    }
+
     private void assertEndsAfter(Duration max, LockHandle held) {
         assertEndsAfter(max, held, fixture.otherEngine());
     }

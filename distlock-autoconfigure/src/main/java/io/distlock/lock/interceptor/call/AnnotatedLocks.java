@@ -7,6 +7,7 @@ import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.OnLost;
+import io.distlock.lock.engine.HoldLimit;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import io.distlock.lock.interceptor.operation.ReturnKind;
@@ -96,11 +97,6 @@ public final class AnnotatedLocks {
                 .forEach(
                         handle -> handle.keys().stream().filter(wanted).forEach(key -> byKey.put(key, handle.of(key))));
         return List.copyOf(byKey.values());
-    }
-
-    /** @throws LockLostException if a lock in that context was lost whose call is to fail then */
-    public void requireNoneLost(LockContext context) {
-        in(context).forEach(AnnotatedLock::requireNotLost);
     }
 
     /** The lock of one annotated call, from its grant to its release. Thread-safe. */
@@ -232,6 +228,10 @@ public final class AnnotatedLocks {
         /** Work was committed under the lock, which was not lost right before. */
         public void committed() {
             hasCommitted = true;
+        }
+
+        public void setPending(Object commit, boolean isPending) {
+            HoldLimit.setPending(handle, commit, isPending);
         }
 
         public boolean hasCommitted() {

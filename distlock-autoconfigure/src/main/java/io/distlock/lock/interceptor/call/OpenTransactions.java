@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.TransactionExecution;
 
@@ -64,15 +65,28 @@ public final class OpenTransactions {
 
     public void committing(TransactionExecution transaction) {
         advance(transaction, Phase.COMMITTING);
+        setPending(transaction, true);
     }
 
     public void ended(TransactionExecution transaction) {
+        setPending(transaction, false);
         if (anyOpen) {
             synchronized (this) {
                 open.remove(transaction);
                 anyOpen = !open.isEmpty();
             }
         }
+    }
+
+    private void setPending(TransactionExecution transaction, boolean isPending) {
+        State state = transaction instanceof ReactiveTransaction ? stateOf(transaction) : null;
+        if (state != null) {
+            state.locks().forEach(lock -> lock.setPending(transaction, isPending));
+        }
+    }
+
+    private synchronized @Nullable State stateOf(TransactionExecution transaction) {
+        return open.get(transaction);
     }
 
     private void advance(TransactionExecution transaction, Phase phase) {

@@ -70,7 +70,10 @@ record SpringReactiveTransaction(TransactionContext context, TransactionLocks lo
 
         @Override
         public Mono<Void> beforeCommit(boolean readOnly) {
-            return Mono.fromRunnable(release.lock()::requireNotLost);
+            return Mono.fromRunnable(() -> {
+                release.lock().setPending(this, true);
+                release.lock().requireNotLost();
+            });
         }
 
         @Override
@@ -86,6 +89,7 @@ record SpringReactiveTransaction(TransactionContext context, TransactionLocks lo
         /** Idempotent. */
         void end() {
             locks.remove(release.lock().handle());
+            release.lock().setPending(this, false);
             release.transactionEnded();
         }
     }
