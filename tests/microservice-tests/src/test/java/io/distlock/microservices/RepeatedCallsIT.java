@@ -101,6 +101,12 @@ class RepeatedCallsIT {
                                 "CREATE PROCEDURE take() " + TAKE,
                                 "CREATE TRIGGER audit AFTER UPDATE ON audited FOR EACH ROW " + TAKE));
         schema.add("CREATE TABLE line (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES cart (id))");
+        schema.add("CREATE TABLE journal (id INT PRIMARY KEY)");
+        schema.add(
+                "CREATE TABLE label (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES journal (id) ON UPDATE CASCADE)");
+        schema.add("CREATE TABLE counted (id INT PRIMARY KEY)");
+        schema.add("CREATE TRIGGER counter AFTER INSERT ON counted FOR EACH ROW "
+                + (DatabaseServer.isPostgres() ? "EXECUTE FUNCTION audit()" : TAKE));
         for (String function : List.of("similarity", "currval")) {
             schema.add("CREATE FUNCTION %s(a INT, b INT) RETURNS INT ".formatted(function)
                     + (DatabaseServer.isPostgres()
@@ -145,6 +151,9 @@ class RepeatedCallsIT {
         cluster.awaitNothingPrepared();
         Stream.of("item", "cart").forEach(table -> cluster.jdbc("shop")
                 .sql("UPDATE %s SET n = 0".formatted(table))
+                .update());
+        Stream.of("journal", "parent", "audited").forEach(table -> cluster.jdbc("shop")
+                .sql("DELETE FROM %s WHERE id > 1".formatted(table))
                 .update());
     }
 
@@ -207,6 +216,10 @@ class RepeatedCallsIT {
     UPDATE item SET n = 1    | UPDATE audited SET n = 1 | table 'audited' has a trigger
     DELETE FROM parent       | SELECT 1 FROM grandchild | Both use table 'grandchild'
     INSERT INTO child VALUES (1) | DELETE FROM parent   | Both use table 'child'
+    UPDATE journal SET id = 3      | SELECT 1 FROM label                            | Both use table 'label'
+    INSERT INTO journal VALUES (2) | INSERT INTO journal SELECT id + 1 FROM journal | Both use table 'journal'
+    DELETE FROM journal            | INSERT INTO journal VALUES (2)                 | Both use table 'journal'
+    INSERT INTO counted VALUES (2) | SELECT n FROM cart                             | table 'counted' has a trigger
     """)
     void possibleDependencyIsRejectedWithItsReasonAtTheInitiator(
             String first, String second, String reason, CapturedOutput output) {
@@ -607,6 +620,11 @@ class RepeatedCallsIT {
     SELECT 1 FROM item JOIN parent USING (id) FOR UPDATE      | SELECT n FROM cart
     WITH c AS (SELECT n FROM item) SELECT reverse('a') FROM c | SELECT n FROM cart
     DELETE FROM cart WHERE id = 2                             | SELECT 1 FROM line
+    INSERT INTO parent VALUES (2, 0, 0)                       | SELECT 1 FROM child
+    UPDATE parent SET n = 1                                   | SELECT 1 FROM child
+    DELETE FROM journal                                       | SELECT 1 FROM label
+    INSERT INTO audited VALUES (2, 0, 0)                      | SELECT n FROM cart
+    SELECT n FROM cart                                        | DELETE FROM counted
     select i.n from item i where i.id=1 for update            | select c.n from cart c where c.id in (1,2) limit 1
     """)
     void independentStatementsCommit(String first, String second) throws Exception {
@@ -616,6 +634,48 @@ class RepeatedCallsIT {
         });
 
         assertThat(valueOf("item")).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stock, account", "account, order", "order, stock"})
+    void insertsIntoOneTableCommit(String first, String second) throws Exception {
+        inTransaction(() -> {
+            run(first, "a", "INSERT INTO journal VALUES (2)");
+            run(second, "b", "INSERT INTO journal VALUES (3)");
+        });
+
+        cluster.awaitNothingPrepared();
+        assertThat(cluster.jdbc("shop")
+                        .sql("SELECT id FROM journal")
+                        .query(Integer.class)
+                        .list())
+                .containsExactlyInAnyOrder(2, 3);
+    }
+
+    @Test
+    void delayedInsertIsRejectedIfACallHasReadTheTableThatItInsertedInto() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run("order", "", TAKE);
+                    run("stock", "a", "INSERT INTO journal VALUES (2)", "SELECT id FROM journal");
+                    jdbc("order").batchUpdate("INSERT INTO journal VALUES (?)", List.<Object[]>of(new Object[] {3}));
+                }))
+                .hasStackTraceContaining("may also have missed this change");
+    }
+
+    /** PostgreSQL does not find the parent. MySQL waits for its lock. */
+    @Test
+    void childOfAnUncommittedParentFails() {
+        assertThatThrownBy(() -> inTransaction(() -> {
+                    run("stock", "a", TAKE, "INSERT INTO parent VALUES (2, 0, 0)");
+                    if (DatabaseServer.isPostgres()) {
+                        run("stock", "b", "INSERT INTO child VALUES (2)");
+                    } else {
+                        run("stock", "b", "SET innodb_lock_wait_timeout = 1", "INSERT INTO child VALUES (2)");
+                    }
+                }))
+                .isInstanceOf(HttpServerErrorException.class);
+
+        assertThat(valueOf("item")).isZero();
     }
 
     @Test

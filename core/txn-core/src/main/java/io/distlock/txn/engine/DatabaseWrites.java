@@ -72,6 +72,11 @@ public final class DatabaseWrites {
         /** Precedes a name that was only read. That matters to the callers, which may have had unflushed changes. */
         public static final String READ = "*";
 
+        /** A written table is followed by a slash and its operation, as in {@code item/insert}. None stands for any. */
+        public static String withoutOperation(String name) {
+            return name.split("/", -1)[0];
+        }
+
         public Set<String> reads() {
             return names.orElse(Set.of()).stream()
                     .filter(name -> name.startsWith(READ))

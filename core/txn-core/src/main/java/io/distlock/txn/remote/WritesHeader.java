@@ -40,15 +40,18 @@ enum WritesHeader {
     /** Earlier releases read these entries as writes to no database, and drop their content when they pass them on. */
     private static final String NAMES = "@@@T";
 
+    private static final String OPERATIONS = "@@@O"; // separate, because an earlier release must not merge them
     private static final String UNDONE = "@@@U";
     private static final String FAILURE = "@@@F";
 
-    /** If the content is too long, it leaves out names first, which only makes the check stricter, and then the last writes. */
+    /** If the content is too long, it leaves out operations and names first, which only makes the check stricter, and then the last writes. */
     String write(RemoteKeys keys, CallContext call, Summary summary) {
         String rejection = summary.rejection()
                 .map(text -> ";r=" + encode(text, REJECTION_LENGTH_MAX))
                 .orElse("");
-        String writes = entries(summary, CONTENT_LENGTH_MAX - rejection.length());
+        int room = CONTENT_LENGTH_MAX - rejection.length();
+        String all = entries(summary, Integer.MAX_VALUE, true);
+        String writes = all.length() < room ? all : entries(summary, room, false);
         String mode = summary.mode().name().toLowerCase(Locale.ROOT);
         return SignedHeader.WRITES.write(keys, "n=" + call.nonce() + ";m=" + mode + ";w=" + writes + rejection, name());
     }
@@ -77,7 +80,7 @@ enum WritesHeader {
         }
     }
 
-    private static String entries(Summary summary, int lengthMax) {
+    private static String entries(Summary summary, int lengthMax, boolean withOperations) {
         Map<String, Optional<Set<String>>> writes = new LinkedHashMap<>();
         for (Write write : summary.writes()) {
             String entry = String.join(
@@ -98,7 +101,8 @@ enum WritesHeader {
         for (Map.Entry<String, Optional<Set<String>>> write : writes.entrySet()) {
             String entry = write.getKey();
             String names = write.getValue()
-                    .map(known -> "," + NAMES + encode(String.join(" ", known)))
+                    .map(known -> entryOf(NAMES, known.stream().map(Write::withoutOperation))
+                            + (withOperations ? entryOf(OPERATIONS, known.stream()) : ""))
                     .orElse("");
             if (names.length() < roomForNames) {
                 roomForNames -= names.length();
@@ -113,6 +117,10 @@ enum WritesHeader {
                 .filter(entry -> all.length() + entry.length() < lengthMax)
                 .ifPresent(all::add);
         return all.toString();
+    }
+
+    private static String entryOf(String prefix, Stream<String> names) {
+        return "," + prefix + encode(names.distinct().collect(Collectors.joining(" ")));
     }
 
     /** The parts of a failure contain no line breaks. */
@@ -138,7 +146,9 @@ enum WritesHeader {
                 throw new IllegalArgumentException("Not a write");
             }
             if (!parts[0].isEmpty()) {
+                String operations = i + 2 < entries.size() ? entries.get(i + 2) : "";
                 Optional<Set<String>> names = contentOf(i + 1 < entries.size() ? entries.get(i + 1) : "", NAMES)
+                        .map(text -> contentOf(operations, OPERATIONS).orElse(text))
                         .map(text -> text.isEmpty() ? Set.of() : Set.copyOf(List.of(text.split(" ", -1))));
                 writes.add(
                         new Write(decode(parts[0]), decode(parts[1]), decode(parts[2]), parts[3].equals("C"), names));

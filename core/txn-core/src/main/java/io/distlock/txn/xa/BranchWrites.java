@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.engine.DatabaseWrites.Write;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,11 +10,11 @@ import java.util.regex.Pattern;
 
 /**
  * What the statements of one branch have written, according to their SQL. Confined to the thread of the transaction, apart from {@link
- * #names}.
+ * #names} and {@link #changes}.
  */
 public final class BranchWrites {
 
-    private static final int NAMES_MAX = 100;
+    private static final int NAMES_MAX = 400;
     private static final Pattern LOCKING = Pattern.compile("\\b(?:update|share)\\b", Pattern.CASE_INSENSITIVE);
 
     private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -38,7 +39,7 @@ public final class BranchWrites {
             return true;
         }
         boolean hasTargets = !statement.targets().isEmpty();
-        names.addAll(hasTargets || !LOCKING.matcher(sql).find() ? statement.targets() : statement.tables());
+        names.addAll(hasTargets || !LOCKING.matcher(sql).find() ? statement.changes() : statement.tables());
         names.addAll(statement.routines());
         wasAttempted |= hasTargets;
         return hasTargets;
@@ -83,6 +84,12 @@ public final class BranchWrites {
 
     /** Returns the tables and routines, as {@link SqlNames} lists them; empty if they are unknown. */
     public Optional<Set<String>> names() {
+        return changes()
+                .map(all -> Set.copyOf(all.stream().map(Write::withoutOperation).toList()));
+    }
+
+    /** As {@link #names}, with the operations on each table. */
+    public Optional<Set<String>> changes() {
         return isUndetermined || !hasStatements ? Optional.empty() : Optional.of(Set.copyOf(names));
     }
 }

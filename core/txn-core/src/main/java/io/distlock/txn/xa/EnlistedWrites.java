@@ -34,7 +34,7 @@ final class EnlistedWrites {
         this.conflicts = new TableConflicts(database::initialGrants, database::query);
         this.connection = connection;
         if (writes != null) {
-            writes.track(database, () -> hasWritten, () -> written.names().map(conflicts::withReads));
+            writes.track(database, () -> hasWritten, () -> written.changes().map(conflicts::withReads));
         }
     }
 

@@ -155,7 +155,7 @@ public enum SqlEffect {
             return sql.startsWith("-- ", start) && endsEverywhere ? end : -1;
         }
         // PostgreSQL's JSON operator begins a comment in MySQL, which can hide a quote from later lines.
-        boolean isJsonPath = sql.startsWith("#>", start) && (sql.indexOf('\n', start) < 0 || isPlainLine(sql, start));
+        boolean isJsonPath = sql.startsWith("#>", start) && isPlainLine(sql, start);
         if ((c == '#' && !isJsonPath) || c == '$') {
             return -1;
         }
@@ -166,14 +166,15 @@ public enum SqlEffect {
         return end;
     }
 
-    /** Whether every quote and comment that begins in the rest of the line also ends there. */
+    /** Whether every quote and comment that begins in the rest of the line also ends there. The next {@code #} checks what follows it. */
     private static boolean isPlainLine(String sql, int start) {
-        int end = sql.indexOf('\n', start);
-        int at = start;
-        while (at >= 0 && at < end) {
-            at = sql.charAt(at) == '#' ? at + 1 : endOfToken(sql, at);
+        for (int at = start + 1, end; at < sql.length() && sql.charAt(at) != '\n' && sql.charAt(at) != '#'; at = end) {
+            end = endOfToken(sql, at);
+            if (end < 0 || sql.substring(at, end).contains("\n")) {
+                return sql.indexOf('\n', at) < 0;
+            }
         }
-        return at == end;
+        return true;
     }
 
     private static boolean isEscaped(String sql, int at) {

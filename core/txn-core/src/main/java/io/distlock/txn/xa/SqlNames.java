@@ -17,15 +17,19 @@ import java.util.stream.Stream;
  * @param tables all that it uses
  * @param targets those of the tables that it may change
  * @param routines each with the suffix {@link #ROUTINE}
+ * @param operation suffix for its targets; empty if it has several operations, or is an insert that depends on their rows
  */
-public record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines) {
+public record SqlNames(Set<String> tables, Set<String> targets, Set<String> routines, String operation) {
 
     static final String ROUTINE = "()";
+    static final String INSERT = "/insert";
 
     private static final Set<String> STATEMENTS = SqlEffect.words(
             "select with values table insert update delete merge replace set reset show use savepoint release rollback");
     private static final Set<String> BEFORE_TABLE =
             SqlEffect.words("into only lateral ignore low_priority high_priority delayed");
+    private static final Set<String> OPERATIONS =
+            SqlEffect.words("insert update delete merge replace conflict ignore portion");
     private static final Set<String> SUBQUERIES = SqlEffect.words("select with values table");
 
     /** Keywords, and functions that applications do not redefine. The catalog decides about all others. */
@@ -42,6 +46,10 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
     public static Optional<SqlNames> of(String sql) {
         List<Token> tokens = tokenize(sql);
         return tokens.isEmpty() ? Optional.empty() : new Parser().parse(tokens);
+    }
+
+    Set<String> changes() {
+        return Set.copyOf(targets.stream().map(table -> table + operation).toList());
     }
 
     private static List<Token> tokenize(String sql) {
@@ -127,7 +135,9 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
 
     private static final class Parser {
 
-        private final SqlNames names = new SqlNames(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+        private final SqlNames names = new SqlNames(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), "");
+        private final Set<String> operations = new TreeSet<>();
+        private final Set<String> sources = new TreeSet<>();
         private final Deque<Level> outer = new ArrayDeque<>();
         private Level level = new Level();
         private boolean hasBegun;
@@ -146,7 +156,12 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
             boolean isPlain = Stream.concat(names.tables.stream(), names.routines.stream())
                     .allMatch(name ->
                             PLAIN_NAME.matcher(name.replace(ROUTINE, "")).matches());
-            return isPlain && !lacksTarget && outer.isEmpty() ? Optional.of(names) : Optional.empty();
+            String all = "/" + String.join(" ", operations);
+            boolean readsTarget =
+                    names.targets.stream().map(TableCatalog::keyOf).anyMatch(sources::contains);
+            boolean isKnown = all.equals(INSERT) ? !readsTarget : all.equals("/update") || all.equals("/delete");
+            SqlNames found = new SqlNames(names.tables, names.targets, names.routines, isKnown ? all : "");
+            return isPlain && !lacksTarget && outer.isEmpty() ? Optional.of(found) : Optional.empty();
         }
 
         /** Returns false if the statement is not understood. */
@@ -174,6 +189,9 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
                 return false;
             }
             hasBegun = true;
+            if (OPERATIONS.contains(token.keyword()) && !(token.is("replace") && hasArguments)) {
+                operations.add(token.keyword());
+            }
             if (level.expectsTable && !SUBQUERIES.contains(token.keyword())) {
                 return acceptTable(token, hasArguments);
             }
@@ -220,6 +238,8 @@ public record SqlNames(Set<String> tables, Set<String> targets, Set<String> rout
             if (level.namesTargets) {
                 names.targets.add(token.name());
                 lacksTarget = false;
+            } else {
+                sources.add(TableCatalog.keyOf(token.name()));
             }
             level.namesTargets &= level.isInTableList;
             return token.isName();

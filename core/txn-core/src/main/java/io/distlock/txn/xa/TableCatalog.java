@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.engine.DatabaseWrites.Write;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -48,8 +49,8 @@ final class TableCatalog {
         void on(Connection connection) throws SQLException;
     }
 
-    /** The child is the table that a cascade changes. */
-    private record Fact(Kind kind, String child) {}
+    /** The child is the table that a cascade changes. The events name the operations that a fact is limited to, if any. */
+    private record Fact(Kind kind, String child, String events) {}
 
     /** Covers all schemas, because calls can have different search paths. */
     private static final String POSTGRES =
@@ -59,17 +60,20 @@ final class TableCatalog {
         JOIN wanted ON relname = name JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
         WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> 'information_schema')
     SELECT relname, CASE WHEN relkind = 'r' AND NOT (relhasrules OR relrowsecurity OR relhassubclass)
-        AND NOT EXISTS (SELECT FROM pg_catalog.pg_inherits WHERE inhrelid = r.oid) THEN 'TABLE' ELSE 'INDIRECT' END, relname FROM relation r
-    UNION SELECT relname, 'TRIGGER', relname FROM relation r JOIN pg_catalog.pg_trigger ON tgrelid = r.oid AND NOT tgisinternal
-    UNION SELECT relname, 'TRIGGER', relname FROM relation r
+        AND NOT EXISTS (SELECT FROM pg_catalog.pg_inherits WHERE inhrelid = r.oid) THEN 'TABLE' ELSE 'INDIRECT' END, relname, '' FROM relation r
+    UNION SELECT relname, 'TRIGGER', relname, concat(CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END,
+        CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END, CASE WHEN tgtype & 32 > 0 THEN 'TRUNCATE' END)
+        FROM relation r JOIN pg_catalog.pg_trigger ON tgrelid = r.oid AND NOT tgisinternal
+    UNION SELECT relname, 'TRIGGER', relname, 'INSERT UPDATE' FROM relation r
         JOIN (SELECT tableoid AS class, oid, adrelid FROM pg_catalog.pg_attrdef
             UNION ALL SELECT tableoid, oid, conrelid FROM pg_catalog.pg_constraint) part ON adrelid = r.oid
         JOIN pg_catalog.pg_depend ON classid = part.class AND objid = part.oid
         JOIN pg_catalog.pg_proc p ON refclassid = p.tableoid AND refobjid = p.oid AND probin IS NULL
-    UNION SELECT r.relname, 'CASCADE', child.relname FROM relation r
+    UNION SELECT r.relname, 'CASCADE', child.relname, concat(CASE WHEN confupdtype NOT IN ('a', 'r') THEN 'UPDATE' END,
+        CASE WHEN confdeltype NOT IN ('a', 'r') THEN 'DELETE' END) FROM relation r
         JOIN pg_catalog.pg_constraint ON confrelid = r.oid AND (confupdtype NOT IN ('a', 'r') OR confdeltype NOT IN ('a', 'r'))
         JOIN pg_catalog.pg_class child ON child.oid = conrelid
-    UNION SELECT proname, 'ROUTINE', proname FROM pg_catalog.pg_proc JOIN wanted ON proname = name
+    UNION SELECT proname, 'ROUTINE', proname, '' FROM pg_catalog.pg_proc JOIN wanted ON proname = name
         JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace
         WHERE (nspname <> 'pg_catalog' AND (probin IS NULL OR provolatile <> 'i') AND proname <> 'gen_random_uuid') OR proname ~ 'to_xml|^lo_|^ts_stat'""";
 
@@ -78,28 +82,30 @@ final class TableCatalog {
             """
     SELECT * FROM (
     SELECT CONVERT(TABLE_NAME USING utf8mb4) AS name, IF(TABLE_TYPE = 'BASE TABLE', 'TABLE', 'INDIRECT') AS kind,
-        CONVERT('' USING utf8mb4) AS child FROM information_schema.TABLES WHERE TABLE_SCHEMA = ?
-    UNION ALL SELECT CONVERT(EVENT_OBJECT_TABLE USING utf8mb4), 'TRIGGER', '' FROM information_schema.TRIGGERS
-        WHERE EVENT_OBJECT_SCHEMA = ?
-    UNION ALL SELECT CONVERT(REFERENCED_TABLE_NAME USING utf8mb4), 'CASCADE', CONVERT(TABLE_NAME USING utf8mb4)
+        CONVERT('' USING utf8mb4) AS child, CONVERT('' USING utf8mb4) AS events FROM information_schema.TABLES WHERE TABLE_SCHEMA = ?
+    UNION ALL SELECT CONVERT(EVENT_OBJECT_TABLE USING utf8mb4), 'TRIGGER', '', CONVERT(EVENT_MANIPULATION USING utf8mb4)
+        FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ?
+    UNION ALL SELECT CONVERT(REFERENCED_TABLE_NAME USING utf8mb4), 'CASCADE', CONVERT(TABLE_NAME USING utf8mb4),
+        CONCAT(IF(UPDATE_RULE IN ('RESTRICT', 'NO ACTION'), '', 'UPDATE'), IF(DELETE_RULE IN ('RESTRICT', 'NO ACTION'), '', 'DELETE'))
         FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = ?
         AND (UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION'))
-    UNION ALL SELECT CONVERT(ROUTINE_NAME USING utf8mb4), 'ROUTINE', '' FROM information_schema.ROUTINES
+    UNION ALL SELECT CONVERT(ROUTINE_NAME USING utf8mb4), 'ROUTINE', '', '' FROM information_schema.ROUTINES
         WHERE ROUTINE_SCHEMA = ?
     ) facts WHERE name IN (:names)""";
 
     private static final String H2 =
             """
     SELECT * FROM (
-    SELECT TABLE_NAME AS NAME, CASE TABLE_TYPE WHEN 'BASE TABLE' THEN 'TABLE' ELSE 'INDIRECT' END AS KIND, '' AS CHILD
+    SELECT TABLE_NAME AS NAME, CASE TABLE_TYPE WHEN 'BASE TABLE' THEN 'TABLE' ELSE 'INDIRECT' END AS KIND, '' AS CHILD, '' AS EVENTS
         FROM INFORMATION_SCHEMA.TABLES WHERE UPPER(TABLE_SCHEMA) <> 'INFORMATION_SCHEMA'
-    UNION SELECT SYNONYM_NAME, 'INDIRECT', '' FROM INFORMATION_SCHEMA.SYNONYMS
-    UNION SELECT EVENT_OBJECT_TABLE, 'TRIGGER', '' FROM INFORMATION_SCHEMA.TRIGGERS
-    UNION SELECT P.TABLE_NAME, 'CASCADE', C.TABLE_NAME FROM INFORMATION_SCHEMA.REFERENTIAL_CONSTRAINTS R
+    UNION SELECT SYNONYM_NAME, 'INDIRECT', '', '' FROM INFORMATION_SCHEMA.SYNONYMS
+    UNION SELECT EVENT_OBJECT_TABLE, 'TRIGGER', '', REPLACE(EVENT_MANIPULATION, 'SELECT', '') FROM INFORMATION_SCHEMA.TRIGGERS
+    UNION SELECT P.TABLE_NAME, 'CASCADE', C.TABLE_NAME, CASE WHEN UPDATE_RULE IN ('RESTRICT', 'NO ACTION') THEN '' ELSE 'UPDATE' END
+        || CASE WHEN DELETE_RULE IN ('RESTRICT', 'NO ACTION') THEN '' ELSE 'DELETE' END FROM INFORMATION_SCHEMA.REFERENTIAL_CONSTRAINTS R
         JOIN INFORMATION_SCHEMA.TABLE_CONSTRAINTS P ON P.CONSTRAINT_NAME = R.UNIQUE_CONSTRAINT_NAME
         JOIN INFORMATION_SCHEMA.TABLE_CONSTRAINTS C ON C.CONSTRAINT_NAME = R.CONSTRAINT_NAME
         WHERE UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION') OR DELETE_RULE NOT IN ('RESTRICT', 'NO ACTION')
-    UNION SELECT ROUTINE_NAME, 'ROUTINE', '' FROM INFORMATION_SCHEMA.ROUTINES
+    UNION SELECT ROUTINE_NAME, 'ROUTINE', '', '' FROM INFORMATION_SCHEMA.ROUTINES
     ) WHERE CAST(NAME AS VARCHAR_IGNORECASE) IN (:names)""";
 
     private final Map<String, Set<Fact>> facts = new HashMap<>();
@@ -129,8 +135,10 @@ final class TableCatalog {
      * @throws SQLException also if the catalog may be incomplete
      */
     void load(Connection pooled, Collection<String> names) throws SQLException {
-        List<String> missing =
-                names.stream().filter(name -> !loaded.contains(name)).toList();
+        List<String> missing = names.stream()
+                .map(Write::withoutOperation)
+                .filter(name -> !loaded.contains(name))
+                .toList();
         if (missing.isEmpty()) {
             return;
         }
@@ -157,7 +165,7 @@ final class TableCatalog {
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
                     facts.computeIfAbsent(keyOf(rows.getString(1)), any -> new HashSet<>())
-                            .add(new Fact(Kind.valueOf(rows.getString(2)), rows.getString(3)));
+                            .add(new Fact(Kind.valueOf(rows.getString(2)), rows.getString(3), rows.getString(4)));
                 }
             }
         }
@@ -172,7 +180,10 @@ final class TableCatalog {
     }
 
     private Stream<Fact> factsOf(String name, Kind kind) {
-        return facts.getOrDefault(keyOf(name), Set.of()).stream().filter(fact -> fact.kind() == kind);
+        String operation = name.replaceFirst("[^/]*/?", "").toUpperCase(Locale.ROOT);
+        return facts.getOrDefault(keyOf(name), Set.of()).stream()
+                .filter(fact -> fact.kind() == kind)
+                .filter(fact -> fact.events().isEmpty() || fact.events().contains(operation));
     }
 
     private String queryFor(Connection connection, List<String> names) throws SQLException {
@@ -195,6 +206,6 @@ final class TableCatalog {
     }
 
     private static String unqualified(String name) {
-        return name.substring(name.lastIndexOf('.') + 1).replace(SqlNames.ROUTINE, "");
+        return Write.withoutOperation(name.substring(name.lastIndexOf('.') + 1)).replace(SqlNames.ROUTINE, "");
     }
 }

@@ -40,7 +40,7 @@ public final class TableConflicts {
         if (writes.isCheckedCall() && !reads.contains(ANY_TABLE)) {
             reads.addAll(SqlNames.of(sql)
                     .filter(any -> reads.size() < READS_MAX)
-                    .map(names -> union(names.tables(), names.routines()))
+                    .map(TableConflicts::readBy)
                     .orElse(Set.of(ANY_TABLE)));
             writes.trackReads(database, () -> withReads(Set.of()));
         }
@@ -59,11 +59,11 @@ public final class TableConflicts {
                         : find(connection, sql, write.withoutReads().names()));
     }
 
-    /** Adds what this call has only read to the names that it has written. */
+    /** Adds what this call has read to its changes, unless such a change conflicts with every use. */
     public Set<String> withReads(Set<String> written) {
         Set<String> names = new TreeSet<>(written);
         reads.stream()
-                .filter(name -> !written.contains(name))
+                .filter(name -> Stream.of("", "/update", "/delete").noneMatch(end -> written.contains(name + end)))
                 .forEach(name -> names.add(DatabaseWrites.Write.READ + name));
         return names;
     }
@@ -72,14 +72,14 @@ public final class TableConflicts {
      * Returns a sentence that names the shared table, or says why that cannot be determined. Empty if there is no conflict.
      *
      * @param connection on which the statement is about to run
-     * @param written see {@link BranchWrites#names}
+     * @param written see {@link BranchWrites#changes}
      */
     Optional<String> find(Connection connection, String sql, Optional<Set<String>> written) {
         SqlNames statement = SqlNames.of(sql).orElse(null);
         if (statement == null) {
             return undetermined("this statement is a procedure call, DDL or other SQL that is not analyzed");
         }
-        Set<String> used = union(statement.tables(), statement.routines());
+        Set<String> used = union(readBy(statement), statement.changes());
         if (used.isEmpty() || OWN_TABLES.contains(statement.tables())) {
             return Optional.empty();
         }
@@ -93,12 +93,18 @@ public final class TableConflicts {
         }
         return USES_PREVIOUS_STATEMENT.matcher(sql).find()
                 ? undetermined("a statement with ROW_COUNT or FOUND_ROWS cannot be checked")
-                : findInCatalog(connection, used, statement.targets(), written.get());
+                : findInCatalog(connection, used, statement.changes(), written.get());
+    }
+
+    private static Set<String> readBy(SqlNames statement) {
+        Set<String> names = union(statement.tables(), statement.routines());
+        names.removeAll(statement.operation().equals(SqlNames.INSERT) ? statement.targets() : Set.of());
+        return names;
     }
 
     /** JPA and batches send a change later than the application makes it, so a call in between may have missed it. */
     private Optional<String> findDelayed(Connection connection, String sql, Set<String> readByCall) {
-        Set<String> targets = SqlNames.of(sql).map(SqlNames::targets).orElse(Set.of());
+        Set<String> targets = SqlNames.of(sql).map(SqlNames::changes).orElse(Set.of());
         if (readByCall.isEmpty() || targets.isEmpty() || !mayBeDelayed()) {
             return Optional.empty();
         }
@@ -140,7 +146,8 @@ public final class TableConflicts {
     }
 
     /** A name that is only read and not in the catalog is an alias or a built-in function. */
-    private Optional<String> hiddenUse(String name, boolean isWritten) {
+    private Optional<String> hiddenUse(String use, boolean isWritten) {
+        String name = DatabaseWrites.Write.withoutOperation(use);
         if (name.endsWith(SqlNames.ROUTINE)) {
             return catalog.is(name, Kind.ROUTINE)
                     ? undetermined("routine '%s' can use any table".formatted(name))
@@ -149,7 +156,7 @@ public final class TableConflicts {
         if (catalog.is(name, Kind.INDIRECT)) {
             return undetermined("'%s' is a view, or has partitions, rules or row security".formatted(name));
         }
-        if (isWritten && catalog.is(name, Kind.TRIGGER)) {
+        if (isWritten && catalog.is(use, Kind.TRIGGER)) {
             return undetermined("table '%s' has a trigger, or a default or check that calls a routine".formatted(name));
         }
         return isWritten && !catalog.is(name, Kind.TABLE)
@@ -157,15 +164,19 @@ public final class TableConflicts {
                 : Optional.empty();
     }
 
+    /** Two inserts share nothing. If their keys collide, the later one waits for a row lock. */
     private static Optional<String> shared(Set<String> later, Set<String> earlier) {
         return tablesOf(later)
-                .filter(tablesOf(earlier).toList()::contains)
+                .filter(use -> tablesOf(earlier)
+                        .filter(change -> !use.endsWith(SqlNames.INSERT) || !change.endsWith(SqlNames.INSERT))
+                        .anyMatch(change -> TableCatalog.keyOf(change).equals(TableCatalog.keyOf(use))))
+                .map(TableCatalog::keyOf)
                 .findFirst()
                 .map(table -> "Both use table '%s', directly or through a cascading foreign key.".formatted(table));
     }
 
     private static Stream<String> tablesOf(Set<String> names) {
-        return names.stream().filter(name -> !name.endsWith(SqlNames.ROUTINE)).map(TableCatalog::keyOf);
+        return names.stream().filter(name -> !name.endsWith(SqlNames.ROUTINE));
     }
 
     private static Set<String> union(Set<String> first, Set<String> second) {

@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +88,28 @@ class WritesHeaderTests {
 
         assertThat(transfer(List.of(item, cart)).get(0).names()).contains(Set.of("item", "cart"));
         assertThat(transfer(List.of(item, unknown, cart))).containsExactly(unknown);
+    }
+
+    /** A release that knows no operations reads the names, and drops the other entry. */
+    @Test
+    void operationsTravelApartFromTheNames() {
+        Write write = new Write(
+                "a1", "stock", "", false, Optional.of(new TreeSet<>(Set.of("a", "a/insert", "b/delete", "f()"))));
+        Summary summary = new Summary(Mode.WARN, List.of(write), Optional.empty(), List.of(), Optional.empty());
+
+        assertThat(WritesHeader.REQUEST.write(Clocks.KEYS, CALL, summary))
+                .contains(",@@@Ta+b+f%28%29,@@@Oa+a%2Finsert+b%2Fdelete+f%28%29;");
+        assertThat(transfer(List.of(write))).containsExactly(write);
+    }
+
+    @Test
+    void operationsNeverDisplaceNames() {
+        Set<String> inserted =
+                IntStream.range(100, 550).mapToObj(number -> number + "/insert").collect(Collectors.toSet());
+
+        List<Write> read = transfer(List.of(new Write("a1", "stock", "", false, Optional.of(inserted))));
+
+        assertThat(read.get(0).names().orElseThrow()).hasSameSizeAs(inserted).contains("100");
     }
 
     /** That release requires four fields per entry, and writes the last one back as C or E. */

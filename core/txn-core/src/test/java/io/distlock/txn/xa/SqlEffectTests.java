@@ -44,6 +44,7 @@ class SqlEffectTests {
                 "SELECT * FROM item FOR SHARE",
                 "SELECT match(1)",
                 "SELECT 1 #> '\n, reserve(1) #> '",
+                "SELECT 1 #> 2 #> '\n, reserve(1) #> '",
                 "WITH t(n) AS (SELECT reserve(1)) SELECT n FROM t",
                 "SELECT * INTO copy FROM item",
                 "SELECT reserve(?)",

@@ -45,7 +45,36 @@ class SqlNamesTests {
     SELECT nextval('a')                                                      |                |      | nextval()
     """)
     void namesAreFound(String sql, @Nullable String tables, @Nullable String targets, @Nullable String routines) {
-        assertThat(SqlNames.of(sql)).contains(new SqlNames(names(tables), names(targets), names(routines)));
+        assertThat(SqlNames.of(sql).orElseThrow())
+                .extracting(SqlNames::tables, SqlNames::targets, SqlNames::routines)
+                .containsExactly(names(tables), names(targets), names(routines));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    INSERT INTO a (x) VALUES (replace(?, 1, 2)) RETURNING x          | /insert
+    INSERT INTO a SELECT x FROM b                                    | /insert
+    UPDATE a SET x = (SELECT y FROM b FOR UPDATE)                    | /update
+    DELETE FROM a USING b                                            | /delete
+    INSERT INTO a SELECT x FROM shop.a                               | ''
+    INSERT INTO a TABLE a                                            | ''
+    INSERT INTO a VALUES ((SELECT max(x) FROM a))                    | ''
+    WITH c AS (SELECT x FROM a) INSERT INTO a SELECT x FROM c        | ''
+    INSERT INTO a VALUES (1) ON CONFLICT DO NOTHING                  | ''
+    INSERT INTO a VALUES (1) ON CONFLICT (x) DO UPDATE SET y = 1     | ''
+    INSERT INTO a VALUES (1) ON DUPLICATE KEY UPDATE y = 1           | ''
+    INSERT IGNORE INTO a VALUES (1)                                  | ''
+    REPLACE INTO a VALUES (1)                                        | ''
+    MERGE INTO a USING b ON 1 = 1 WHEN NOT MATCHED THEN INSERT VALUES (1) | ''
+    WITH d AS (DELETE FROM a RETURNING x) INSERT INTO b SELECT x FROM d   | ''
+    INSERT INTO a VALUES (1); UPDATE b SET x = 1                     | ''
+    DELETE FROM a FOR PORTION OF p FROM x TO y                       | ''
+    """)
+    void operationIsKnownOnlyIfItIsTheSoleOne(String sql, String operation) {
+        assertThat(SqlNames.of(sql).orElseThrow().operation()).isEqualTo(operation);
     }
 
     @ParameterizedTest

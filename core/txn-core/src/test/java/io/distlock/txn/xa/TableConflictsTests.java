@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,12 +16,17 @@ class TableConflictsTests {
 
     @ParameterizedTest
     @CsvSource({
-        "SELECT * FROM users, none",
-        "SELECT * FROM line, table 'line'",
-        "SELECT * FROM carts, is a view",
-        "SELECT root(4), routine"
+        "cart, SELECT * FROM users, none",
+        "cart, SELECT * FROM line, table 'line'",
+        "cart/delete, SELECT * FROM line, table 'line'",
+        "cart/update, SELECT * FROM line, none",
+        "cart/insert, INSERT INTO cart VALUES (1), none",
+        "cart, INSERT INTO cart VALUES (1), table 'cart'",
+        "cart/insert cart, INSERT INTO cart VALUES (1), table 'cart'",
+        "cart, SELECT * FROM carts, is a view",
+        "cart, SELECT root(4), routine"
     })
-    void catalogRevealsIndirectUse(String sql, String conflict) throws SQLException {
+    void catalogRevealsIndirectUse(String written, String sql, String conflict) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:h2:mem:");
                 Statement statement = connection.createStatement()) {
             statement.execute(
@@ -32,7 +36,7 @@ class TableConflictsTests {
     CREATE ALIAS root FOR 'java.lang.Math.sqrt'""");
 
             assertThat(new TableConflicts(List::of, query -> query.on(connection))
-                            .find(connection, sql, Optional.of(Set.of("cart")))
+                            .find(connection, sql, Optional.of(SqlEffect.words(written)))
                             .orElse("none"))
                     .contains(conflict);
         }

@@ -266,7 +266,7 @@ public final class JoinedWork {
         if (transaction instanceof AdoptingTransaction adopting) {
             TableConflicts tables = conflictsOf(pool);
             adopting.writes().track(pool.database(), branch::hasWork, () -> branch.writes()
-                    .names()
+                    .changes()
                     .map(tables::withReads));
         }
         return branch;
