@@ -84,6 +84,10 @@ public record ServiceDatabase(String platform, String url) {
         return SqlRecords.of(script("branch"), dataSource(), "distlock_txn_branch");
     }
 
+    public StoredRecords requests() {
+        return SqlRecords.of(script("request"), dataSource(), "distlock_txn_request");
+    }
+
     private String script(String name) {
         try {
             return new ClassPathResource("io/distlock/txn/%s-%s.sql".formatted(name, platform))

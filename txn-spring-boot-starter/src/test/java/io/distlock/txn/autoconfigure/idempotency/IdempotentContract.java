@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.SqlRecords;
+import io.distlock.devservers.StoredRecords;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.spring.expression.ExpressionVariable;
 import io.distlock.txn.IdempotencyKeyReusedException;
@@ -513,18 +515,52 @@ abstract class IdempotentContract {
 
     /** Later versions must replay this row. */
     @Test
-    void recordOfFormat1IsReplayed() {
-        runner.run(context -> {
-            jdbc.update(
-                    "INSERT INTO distlock_txn_request VALUES (?, 'place', ?, ?, '2099-01-01 00:00:00')",
-                    "a5037e990163fa120a8767f843547a12b6ac4cbdae91ba75f61f26e28dbc6a8f",
-                    "e679bedd9027ce68b4ed1e4744ac4a7a17063be0e6ae77ab3759489aaa4686b1",
-                    "{\"version\":1,\"arguments\":[{\"number\":7,\"item\":\"t\\u00e9\"}]}");
-            authenticate("alice");
+    void recordsOfTheReleasedFormatAreReplayed() {
+        StoredRecords released = releasedRequests();
+        jdbc.execute("DROP TABLE IF EXISTS distlock_txn_request");
+        SqlRecords.load(database.dataSource(), released);
+        jdbc.update("UPDATE distlock_txn_request SET expires_at = '2099-01-01 00:00:00'");
 
-            assertThat(context.getBean(Shop.class).place("a", new Order("tea", 1)))
-                    .isEqualTo(new Receipt(7, "té"));
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            sendRecordedRequests(shop);
+
+            authenticate("alice");
+            assertThatThrownBy(() -> shop.place("a", new Order(TEA.item(), 2)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+            authenticate("bob");
+            assertThatThrownBy(() -> shop.place("a", TEA)).isInstanceOf(IdempotencyKeyReusedException.class);
+            SecurityContextHolder.clearContext();
+            assertThatThrownBy(() -> shop.handle("a", new Shop.Withdrawal(5)))
+                    .isInstanceOf(IdempotencyKeyReusedException.class);
+            assertThat(shop.runs()).isZero();
+            assertThat(database.requests().form()).isEqualTo(released.form());
         });
+    }
+
+    @Test
+    void recordsAreWrittenInTheReleasedFormat() {
+        assertThat(writeRequests().form()).isEqualTo(releasedRequests().form());
+    }
+
+    private StoredRecords releasedRequests() {
+        return StoredRecords.released(1, "requests-" + database.platform(), this::writeRequests);
+    }
+
+    private StoredRecords writeRequests() {
+        runner.run(context -> sendRecordedRequests(context.getBean(Shop.class)));
+        return database.requests();
+    }
+
+    private static void sendRecordedRequests(Shop shop) throws Exception {
+        authenticate("alice");
+        assertThat(shop.place("a", TEA)).isEqualTo(new Receipt(1, TEA.item()));
+        SecurityContextHolder.clearContext();
+        assertThat(shop.list("a", false)).containsExactly(new Receipt(2, "tea"));
+        assertThat(shop.list("b", true)).isNull();
+        assertThat(shop.handle("a", new Shop.Deposit(5))).isEqualTo(4);
+        assertThat(shop.runFor("a", () -> "carol")).isEqualTo(5);
+        shop.placeWithMyBatis("a");
     }
 
     @Test
