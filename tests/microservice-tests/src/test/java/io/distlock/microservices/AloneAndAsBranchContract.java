@@ -618,6 +618,7 @@ abstract class AloneAndAsBranchContract {
         @PostMapping("/pay")
         @Transactional
         public void pay(String sku) {
+            jdbc.sql("DELETE FROM purchase WHERE 1 = 0").update(); // two inserts would not conflict
             jdbc.sql("INSERT INTO purchase VALUES ('p-%s')".formatted(UUID.fromString(sku)))
                     .update();
         }
