@@ -9,12 +9,12 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.LogFactory;
@@ -40,7 +40,7 @@ final class HibernateCache {
     private final CacheImplementor cache;
     private final StrictMode warnings;
     private final Region queries;
-    private final Map<Object, Entries> entries = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Entries> entries = new IdentityHashMap<>();
     private final Set<String> mappedTables = new HashSet<>();
     private boolean cachesQueries;
 
@@ -91,8 +91,7 @@ final class HibernateCache {
     }
 
     private void intercept(Object persister, String[] spaces) {
-        List<String> tables =
-                List.of(spaces).stream().map(HibernateSessions::tableOf).toList();
+        List<String> tables = Stream.of(spaces).map(HibernateSessions::tableOf).toList();
         mappedTables.addAll(tables);
         proxyFields(persister, CachedDomainDataAccess.class, target -> {
             Entries shared = entries.computeIfAbsent(target, any -> new Entries(target));
@@ -196,7 +195,9 @@ final class HibernateCache {
                     return changes.hides(region, argument(call, 1)) ? null : call.proceed();
                 }
                 case "insert", "update" -> {
-                    return target.getAccessType() == AccessType.TRANSACTIONAL ? Boolean.FALSE : call.proceed();
+                    if (target.getAccessType() == AccessType.TRANSACTIONAL) {
+                        return false; // only this strategy stores before the commit
+                    }
                 }
                 case "afterInsert" -> {
                     knownWrites(changes.thread()).addAll(tables);
