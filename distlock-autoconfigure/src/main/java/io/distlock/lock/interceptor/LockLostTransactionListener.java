@@ -86,9 +86,10 @@ public final class LockLostTransactionListener implements TransactionExecutionLi
             return HIGHEST_PRECEDENCE;
         }
 
+        /** A distributed transaction replaces this synchronization while its branches are still committing. */
         @Override
         public void afterCommit() {
-            if (status.isTransactionSavepointManager()) { // a local one; branches may still be committing
+            if (TransactionSynchronizationManager.getSynchronizations().contains(this)) {
                 end();
             }
         }

@@ -122,19 +122,24 @@ class MaxHoldTimeTests {
 
     @Test
     void callbackThatHangsAfterTheCommitLosesTheLock() {
-        runner.run(
-                context -> {
-                    context.getBean(Stock.class)
-                            .sell(() -> org.springframework.transaction.support.TransactionSynchronizationManager
-                                    .registerSynchronization(new TransactionSynchronization() {
-                                @Override
-                                public void afterCommit() {
-                                    waitLong();
-                                }
-                            }));
+        runner.run(context -> {
+            context.getBean(Stock.class).sell(this::hangAfterCommit);
 
-                    assertThat(lockedAfterWait).containsExactly(false);
-                });
+            assertThat(lockedAfterWait).containsExactly(false);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOCAL, JOINED, JTA})
+    void callbackThatHangsAfterADistributedCommitLosesTheLock(String mode) {
+        service(mode).run(context -> {
+            context.getBean(TransactionCoordinator.class).execute(ORDER, () -> {
+                context.getBean(Stock.class).sell(this::hangAfterCommit);
+                return true;
+            });
+
+            assertThat(lockedAfterWait).containsExactly(false);
+        });
     }
 
     @Test
@@ -237,6 +242,16 @@ class MaxHoldTimeTests {
             context.getBean(JdbcTemplate.class).update("INSERT INTO stock VALUES (1)");
         });
         return true;
+    }
+
+    private void hangAfterCommit() {
+        org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization(
+                new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        waitLong();
+                    }
+                });
     }
 
     private void watchLock() {

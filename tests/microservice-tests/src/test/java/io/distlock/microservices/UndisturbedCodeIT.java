@@ -65,6 +65,26 @@ class UndisturbedCodeIT {
         cluster.close();
     }
 
+    /** Collects the names of one local transaction. */
+    record Batch(List<String> names, List<String> sent) implements TransactionSynchronization {
+
+        private static final ThreadLocal<Batch> CURRENT = new ThreadLocal<>();
+
+        static Batch current(List<String> sent) {
+            if (CURRENT.get() == null) {
+                CURRENT.set(new Batch(new CopyOnWriteArrayList<>(), sent));
+                register(CURRENT.get());
+            }
+            return CURRENT.get();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            sent.add(names.toString());
+            CURRENT.remove();
+        }
+    }
+
     static class Mailer {
 
         /** Like the proxy of an {@code @Async} method. */
@@ -177,6 +197,33 @@ class UndisturbedCodeIT {
                                 ASYNC_MAILER.send();
                             }
                         })));
+        cases.put("tenant that the request sets after the local commit", service -> {
+            commit(order, () -> {
+                TenantHolder.set("other");
+                order.required(() -> register(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        TenantHolder.clear();
+                    }
+                }));
+                TenantHolder.set("request");
+            });
+            String value = TenantHolder.CURRENT.get();
+            TenantHolder.clear();
+            assertThat(value).isEqualTo("request");
+        });
+        cases.put("callback that keeps itself in a thread-local", service -> {
+            List<String> seen = new CopyOnWriteArrayList<>();
+            commit(service, () -> {
+                for (String name : List.of("first", "second")) {
+                    service.required(() -> {
+                        service.insert(name);
+                        Batch.current(seen).names.add(name);
+                    });
+                }
+            });
+            Cluster.eventually(() -> assertThat(seen).containsExactly("[first]", "[second]"));
+        });
         cases.put("callback that reads and removes the tenant", service -> {
             List<String> seen = new CopyOnWriteArrayList<>();
             commit(

@@ -81,7 +81,7 @@ final class JoinedManagers implements BeanPostProcessor, PriorityOrdered, BeanFa
     /** Tracks the second-level caches of the JPA managers that are neither excluded nor exempt. */
     void trackCaches(ThreadTransaction thread) {
         if (LocalTransactionStack.HAS_JPA) {
-            JpaWork.factoriesOf(joining).forEach(factory -> caches.track(factory, thread));
+            JpaWork.trackCaches(joining, caches, thread);
         }
     }
 

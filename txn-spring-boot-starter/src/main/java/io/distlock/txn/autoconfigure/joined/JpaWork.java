@@ -1,9 +1,10 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.cache.SecondLevelCaches;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -14,11 +15,12 @@ final class JpaWork {
 
     private JpaWork() {}
 
-    static Stream<EntityManagerFactory> factoriesOf(List<?> managers) {
-        return managers.stream()
-                .flatMap(manager -> Stream.ofNullable(
-                        manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null))
-                .distinct();
+    static void trackCaches(List<?> managers, SecondLevelCaches caches, ThreadTransaction thread) {
+        managers.stream()
+                .map(manager -> manager instanceof JpaTransactionManager jpa ? jpa.getEntityManagerFactory() : null)
+                .filter(Objects::nonNull)
+                .distinct()
+                .forEach(factory -> caches.track(factory, thread));
     }
 
     /**

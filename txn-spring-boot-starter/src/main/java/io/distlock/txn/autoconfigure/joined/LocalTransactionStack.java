@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -25,6 +26,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -89,8 +91,8 @@ final class LocalTransactionStack {
 
     private final Map<DataSource, Route> routesOfCallbacks = new HashMap<>();
 
-    /** The routes of the last statement, if an enclosing call shares its connection. */
-    private List<Route> sharedRoutes = List.of();
+    /** The routes of each MyBatis session that stays bound for an enclosing call. */
+    private final Map<TransactionSynchronization, List<Route>> sharedRoutes = new HashMap<>();
 
     private boolean hasRolledBack;
 
@@ -208,7 +210,6 @@ final class LocalTransactionStack {
                 RawConnections.release(holder);
             } else if (!holder.isOpen() && holder.getConnectionHandle() != null && isInDistributedMethod()) {
                 RawConnections.release(holder);
-                sharedRoutes = List.of();
             }
         }
     }
@@ -221,13 +222,6 @@ final class LocalTransactionStack {
         reportUnobservedManager();
         if (TransactionSynchronizationManager.isSynchronizationActive() && isInDistributedMethod()) {
             reportUnknownPools();
-            if (sharedRoutes.stream().anyMatch(route -> route.changedTarget().isPresent())) {
-                warnings.difference(
-                        transaction,
-                        "changes the route between two statements that share a connection, as a MyBatis interceptor and its call do. Both use the first route.",
-                        "Run the inner statement with propagation REQUIRES_NEW.");
-            }
-            sharedRoutes = List.of();
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
                     .forEach(this::unbindUnlessShared);
             contexts.ifPresent(MethodContexts::followRoutes);
@@ -324,12 +318,13 @@ final class LocalTransactionStack {
         contexts.ifPresent(MethodContexts::detach);
     }
 
-    /** The first call that releases an unbound connection or session closes it, so it stays bound while an enclosing call holds it too. */
+    /** The first call that releases an unbound MyBatis session closes it, so it stays bound while an enclosing call holds it too. */
     private void unbindUnlessShared(TransactionSynchronization session) {
         List<Object> held = new ArrayList<>(
                 TransactionSynchronizationManager.getResourceMap().values());
         session.suspend();
         held.removeAll(TransactionSynchronizationManager.getResourceMap().values());
+        List<Route> routes = Objects.requireNonNullElse(sharedRoutes.remove(session), List.of());
         if (held.isEmpty() || !(held.get(0) instanceof ResourceHolderSupport holder)) {
             return;
         }
@@ -339,13 +334,20 @@ final class LocalTransactionStack {
             Synchronizations.release(List.of(session));
             return;
         }
+        if (routes.stream().anyMatch(route -> route.changedTarget().isPresent())) {
+            IllegalTransactionStateException rejection = new IllegalTransactionStateException(
+                    "The route changed between two statements that share a MyBatis session, as an interceptor and its call do."
+                            + " Run the inner statement with propagation REQUIRES_NEW");
+            transaction.setRollbackOnly(rejection);
+            throw rejection;
+        }
         holder.released();
-        boolean isShared = holder.isOpen();
+        boolean isShared = holder.isOpen() && !(holder instanceof ConnectionHolder);
         holder.requested();
         if (isShared) {
             session.resume();
             TransactionSynchronizationManager.registerSynchronization(session);
-            sharedRoutes = dataSources.currentRoutes().toList();
+            sharedRoutes.put(session, dataSources.currentRoutes().toList());
         }
     }
 

@@ -54,10 +54,10 @@ final class RawConnections {
         }
     }
 
-    /** Hibernate or a lazy proxy can delay the connection of a test's transaction, which would then join. A lazy router has no route yet. */
+    /** Hibernate or a lazy proxy can delay the connection of a test's transaction, which would then join. A router may have no route yet. */
     static void obtainDelayed() {
         for (Object key : TransactionSynchronizationManager.getResourceMap().keySet()) {
-            if (key instanceof DataSource dataSource && !DataSourceKind.routesLazily(dataSource)) {
+            if (key instanceof DataSource dataSource && DataSourceKind.of(dataSource) != DataSourceKind.ROUTING) {
                 new JdbcTemplate(dataSource).execute((ConnectionCallback<?>) Connection::getMetaData);
             }
         }

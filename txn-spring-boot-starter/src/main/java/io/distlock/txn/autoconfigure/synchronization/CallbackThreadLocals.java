@@ -65,7 +65,7 @@ final class CallbackThreadLocals {
         return taken;
     }
 
-    /** Runs a callback with the values, and keeps its changes for the next one. Restores those of this thread, unless it has changed a copy. */
+    /** Runs a callback with the values, and keeps its changes for the next one. A change of a copy also applies to this thread, unless the request has set another value since. */
     void apply(Runnable callback) {
         Map<ThreadLocal<?>, @Nullable Object> given = new HashMap<>(values);
         swap();
@@ -73,7 +73,7 @@ final class CallbackThreadLocals {
             callback.run();
         } finally {
             values.replaceAll((local, own) ->
-                    moved.contains(local) || Objects.equals(local.get(), given.get(local)) ? own : local.get());
+                    moved.contains(local) || !Objects.equals(own, given.get(local)) ? own : local.get());
             swap();
         }
     }
@@ -128,9 +128,12 @@ final class CallbackThreadLocals {
         });
     }
 
-    /** Unlike a tenant or user, pending actions and a "registered" flag are of no use to the rest of the request. */
+    /** Unlike a tenant or user, pending actions and a registered callback or flag are of no use to the rest of the request. */
     private static boolean isBookkeeping(@Nullable Object value) {
-        return value instanceof Collection || value instanceof Map || Objects.equals(value, true);
+        return value instanceof TransactionSynchronization
+                || value instanceof Collection
+                || value instanceof Map
+                || Objects.equals(value, true);
     }
 
     /** The class of a lambda does not reveal which method it runs, so a use by any lambda of its host is reported. */

@@ -8,7 +8,6 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.joined.JoinedDataSourcesTests.Router;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -28,14 +27,11 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
 import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -43,10 +39,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.function.ThrowingConsumer;
 
 /** Outside local transactions, a connection or MyBatis session stays on the thread for exactly the call that obtained it. */
-@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class BoundSessionTests {
-
-    private static final String SHARED_ROUTE = "changes the route between two statements that share";
 
     private final DataSource east = database();
     private final DataSource west = database();
@@ -105,7 +98,7 @@ class BoundSessionTests {
     }
 
     @Test
-    void interceptorUsesAMapper(CapturedOutput output) {
+    void interceptorUsesAMapper() {
         service.run(context -> {
             Router router = context.getBean(Router.class);
             Notes notes = new BeforeUpdate(Notes::names).mapperOn(router);
@@ -119,7 +112,6 @@ class BoundSessionTests {
 
             assertThat(notes(east)).containsExactly("a");
             assertThat(notes(west)).containsExactly("b");
-            assertThat(output).doesNotContain(SHARED_ROUTE);
         });
     }
 
@@ -143,23 +135,25 @@ class BoundSessionTests {
     }
 
     @Test
-    void connectionCallbackUsesATemplate() {
+    void heldConnectionDoesNotKeepTheRoute() {
         service.run(context -> {
             Router router = context.getBean(Router.class);
 
             commit(
                     context,
-                    () -> withConnection(router, connection -> {
+                    () -> withConnection(router, held -> {
                         insert(router, "a");
-                        insertOn(connection, "b");
+                        router.select("west");
+                        insert(router, "b");
                     }));
 
-            assertThat(notes(east)).containsExactly("a", "b");
+            assertThat(notes(east)).containsExactly("a");
+            assertThat(notes(west)).containsExactly("b");
         });
     }
 
     @Test
-    void interceptorWithItsOwnRouteIsReported(CapturedOutput output) {
+    void interceptorWithItsOwnRouteIsRejected() {
         service.run(context -> {
             Router router = context.getBean(Router.class);
             Notes notes = new BeforeUpdate(mapper -> {
@@ -169,9 +163,10 @@ class BoundSessionTests {
                     })
                     .mapperOn(router);
 
-            commit(context, () -> notes.insert("a"));
+            assertThat(catchThrowable(() -> commit(context, () -> notes.insert("a"))))
+                    .hasStackTraceContaining("route changed between two statements");
 
-            assertThat(output).contains(SHARED_ROUTE);
+            assertThat(notes(west)).isEmpty();
         });
     }
 
