@@ -1,16 +1,16 @@
 package io.distlock.txn.xa;
 
-import io.distlock.txn.engine.DatabaseWrites.Write;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
  * What the statements of one branch have written, according to their SQL. Confined to the thread of the transaction, apart from {@link
- * #names} and {@link #changes}.
+ * #changes}.
  */
 public final class BranchWrites {
 
@@ -82,13 +82,16 @@ public final class BranchWrites {
         return remains;
     }
 
-    /** Returns the tables and routines, as {@link SqlNames} lists them; empty if they are unknown. */
-    public Optional<Set<String>> names() {
+    /** Whether a matching table was written, or the tables are unknown. The test gets unqualified names in lower case. */
+    public boolean mayInclude(Predicate<String> tables, boolean includesInserts) {
         return changes()
-                .map(all -> Set.copyOf(all.stream().map(Write::withoutOperation).toList()));
+                .map(all -> all.stream()
+                        .filter(change -> includesInserts || !change.endsWith(SqlNames.INSERT))
+                        .anyMatch(change -> tables.test(TableCatalog.keyOf(change))))
+                .orElse(true);
     }
 
-    /** As {@link #names}, with the operations on each table. */
+    /** Returns the tables with their operations, and the routines, as {@link SqlNames} lists them; empty if they are unknown. */
     public Optional<Set<String>> changes() {
         return isUndetermined || !hasStatements ? Optional.empty() : Optional.of(Set.copyOf(names));
     }

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -27,6 +28,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Tracks the caches that code obtains from a manager inside a distributed transaction. Each proxy extends the class of its target, and
@@ -94,17 +96,22 @@ final class CacheManagerProxies {
         }
         try (Scope untracked = changes.delegate()) {
             Object result = invocation.proceed();
-            return result instanceof Cache cache ? track(cache) : result;
+            return result instanceof Cache cache
+                    ? track(cache, StringUtils.arrayToCommaDelimitedString(invocation.getArguments()))
+                    : result;
         }
     }
 
     /** Spring's caches have final accessors, such as {@code getNativeCache}, which read the proxy's own fields. */
-    private Object track(Cache cache) {
+    private Object track(Cache cache, String name) {
         try {
             Factory proxy = (Factory)
                     objenesis.newInstance(subclasses.computeIfAbsent(cache.getClass(), CacheManagerProxies::subclass));
             copyFields(cache.getClass(), cache, proxy);
-            proxy.setCallback(0, new Forwarding(new TrackedCache(cache, false, reloadable, warnings)));
+            proxy.setCallback(
+                    0,
+                    new Forwarding(
+                            new TrackedCache(cache, false, () -> reloadable.includes(cache, Set.of(name)), warnings)));
             return proxy;
         } catch (RuntimeException | LinkageError e) {
             return untracked(cache, "it cannot be subclassed");

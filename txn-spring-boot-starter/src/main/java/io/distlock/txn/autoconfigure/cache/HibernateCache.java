@@ -14,25 +14,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.LogFactory;
 import org.hibernate.cache.spi.CacheImplementor;
+import org.hibernate.cache.spi.QueryResultsRegion;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
+import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.core.NativeDetector;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * The second-level cache of one session factory. Hibernate locks an entry when it writes the row, and stores the new state at the local
- * commit. In a distributed transaction, the entry instead stays locked until the outcome, and no state of a written table is stored. This
+ * commit. In a distributed transaction, the entry instead stays locked until the outcome, and nothing is stored after a write. This
  * intercepts the cache's access strategies, because a cache mode cannot reach the sessions that Spring opens for one call. Thread-safe.
  */
 final class HibernateCache {
@@ -87,6 +91,7 @@ final class HibernateCache {
         cachesQueries = sessions.getSessionFactoryOptions().isQueryCacheEnabled();
         if (cachesQueries) {
             proxyFields(cache.getTimestampsCache(), TimestampsRegion.class, target -> call -> timestamp(target, call));
+            proxyFields(cache.getDefaultQueryResultsCache(), QueryResultsRegion.class, target -> this::queryResult);
         }
     }
 
@@ -106,7 +111,7 @@ final class HibernateCache {
                 field -> {
                     field.setAccessible(true);
                     Object target = field.get(owner);
-                    if (target != null) {
+                    if (target != null && !AopUtils.isAopProxy(target)) { // subclasses share a natural ID
                         ProxyFactory proxy = new ProxyFactory(field.getType(), interceptors.apply(type.cast(target)));
                         proxy.setTarget(target);
                         field.set(owner, proxy.getProxy(type.getClassLoader()));
@@ -115,22 +120,40 @@ final class HibernateCache {
                 field -> type.isAssignableFrom(field.getType()));
     }
 
-    /** Hibernate does not know which rows other SQL has changed. Under JTA, only the results of queries remain to be handled. */
+    /** Hibernate does not know which rows other SQL has changed. A new row outdates no entity. */
     private void evictWhatSqlWrote(ThreadTransaction thread, CacheChanges changes) {
         Set<String> known = knownWrites(thread);
         for (Entries each : entries.values()) {
             if (each.target.getAccessType() != AccessType.READ_ONLY
                     && Collections.disjoint(known, each.tables)
-                    && thread.work().mayHaveWritten(each.tables::contains)) {
+                    && thread.work()
+                            .mayHaveWritten(each.tables::contains, each.target instanceof CollectionDataAccess)) {
                 changes.evictLater(each.region, CacheChanges.ALL, each.region.clear());
             }
         }
-        if (cachesQueries && !thread.work().runsLocalTransactions()) {
-            changes.filled(queries, CacheChanges.ALL);
-        } else if (cachesQueries
-                && thread.work().mayHaveWritten(table -> mappedTables.contains(table) && !known.contains(table))) {
+        if (cachesQueries
+                && thread.work()
+                        .mayHaveWritten(table -> mappedTables.contains(table) && !known.contains(table), true)) {
             changes.evictLater(queries, CacheChanges.ALL, queries.clear());
         }
+    }
+
+    private @Nullable Object queryResult(MethodInvocation call) throws Throwable {
+        boolean isPut = call.getMethod().getName().equals("putIntoCache");
+        return isPut && !mayStore(queries, CacheChanges.ALL, table -> true) ? null : call.proceed();
+    }
+
+    /** JTA does not tell a write from a read, so what it loads is stored, and evicted after a rollback. */
+    private boolean mayStore(Region region, Object key, Predicate<String> tables) {
+        CacheChanges changes = CacheChanges.current(warnings);
+        if (changes == null) {
+            return true;
+        }
+        ThreadTransaction thread = changes.thread();
+        if (!thread.work().runsLocalTransactions() && thread.mayHaveWritten()) {
+            changes.filled(region, key);
+        }
+        return !changes.hides(region, key) && !thread.work().mayHaveWritten(tables, true);
     }
 
     /** No cached query is used while the timestamp of one of its tables is in the future. Hibernate resets it at the local commit. */
@@ -176,17 +199,14 @@ final class HibernateCache {
 
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            CacheChanges changes = CacheChanges.current(warnings);
             String method = call.getMethod().getName();
-            if (changes != null && method.equals("putFromLoad")) {
-                if (changes.hides(region, argument(call, 1))
-                        || changes.thread().work().mayHaveWritten(tables::contains)) {
-                    return false;
-                }
-                if (changes.thread().mayHaveWritten()) { // a trigger or view can show the writes of other tables
-                    changes.filled(region, argument(call, 1));
-                }
+            if (method.equals("putFromLoad")) {
+                // A trigger or view can show a write to another table, except in data that never changes.
+                boolean isConstant = target.getAccessType() == AccessType.READ_ONLY;
+                return mayStore(region, argument(call, 1), table -> !isConstant || tables.contains(table))
+                        && Boolean.TRUE.equals(call.proceed());
             }
+            CacheChanges changes = CacheChanges.current(warnings);
             if (changes == null || !changes.thread().work().runsLocalTransactions()) {
                 return call.proceed();
             }
@@ -194,12 +214,7 @@ final class HibernateCache {
                 case "get" -> {
                     return changes.hides(region, argument(call, 1)) ? null : call.proceed();
                 }
-                case "insert", "update" -> {
-                    if (target.getAccessType() == AccessType.TRANSACTIONAL) {
-                        return false; // only this strategy stores before the commit
-                    }
-                }
-                case "afterInsert" -> {
+                case "insert", "update", "afterInsert" -> {
                     knownWrites(changes.thread()).addAll(tables);
                     return false;
                 }

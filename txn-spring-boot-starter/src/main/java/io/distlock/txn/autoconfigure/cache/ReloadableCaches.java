@@ -8,6 +8,7 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
@@ -31,15 +32,20 @@ final class ReloadableCaches {
         }
     }
 
-    /** Reads the annotations when they are first needed, because another instance may have filled a shared cache. */
-    boolean includes(@Nullable String name) {
+    /**
+     * Reads the annotations when they are first needed, because another instance may have filled a shared cache.
+     *
+     * @param requested the names for which a resolver or manager has returned the cache
+     */
+    boolean includes(Cache cache, Set<String> requested) {
         if (!hasDeclared) {
             for (CacheOperationSource source : beans.getBeanProvider(CacheOperationSource.class, false)) {
                 beans.getBeanNamesIterator().forEachRemaining(bean -> addDeclared(source, bean));
             }
             hasDeclared = true;
         }
-        return name != null && names.contains(name);
+        return (!requested.isEmpty() && names.containsAll(requested))
+                || names.contains(String.valueOf(cache.getName()));
     }
 
     private void addDeclared(CacheOperationSource source, String bean) {

@@ -38,7 +38,7 @@ public final class SecondLevelCaches {
         Region all = Region.whole("JPA", factory, () -> factory.getCache().evictAll());
         if (!thread.work().runsLocalTransactions()) {
             changes.filled(all, CacheChanges.ALL);
-        } else if (thread.work().mayHaveWritten(table -> true)) {
+        } else if (thread.work().mayHaveWritten(table -> true, true)) {
             changes.evictLater(all, CacheChanges.ALL, all.clear());
             warnings.report(
                     LogFactory.getLog(SecondLevelCaches.class),

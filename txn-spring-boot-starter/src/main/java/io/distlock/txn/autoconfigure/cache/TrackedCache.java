@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.configuration.CompleteConfiguration;
@@ -26,8 +27,11 @@ final class TrackedCache implements Cache {
     private final StrictMode warnings;
     private final Region region;
 
-    /** @param isLookup whether it serves {@code @Cacheable} */
-    TrackedCache(Cache target, boolean isLookup, ReloadableCaches reloadable, StrictMode warnings) {
+    /**
+     * @param isLookup whether it serves {@code @Cacheable}
+     * @param isDeclared whether such a method uses it
+     */
+    TrackedCache(Cache target, boolean isLookup, BooleanSupplier isDeclared, StrictMode warnings) {
         Object storage = storageOf(target);
         this.loads = isLoading(storage.getClass()) || (HAS_JCACHE && OfJCache.readsThrough(storage));
         this.target = target;
@@ -40,7 +44,7 @@ final class TrackedCache implements Cache {
                 this::clearAndWait,
                 this::backup,
                 this::read,
-                () -> isLookup || loads || reloadable.includes(target.getName()));
+                () -> isLookup || loads || isDeclared.getAsBoolean());
     }
 
     Cache target() {

@@ -46,7 +46,12 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
             return changes == null
                     ? caches
                     : caches.stream()
-                            .map(cache -> new TrackedCache(cache, isLookup, reloadable, warnings))
+                            .map(cache -> new TrackedCache(
+                                    cache,
+                                    isLookup,
+                                    () -> reloadable.includes(
+                                            cache, context.getOperation().getCacheNames()),
+                                    warnings))
                             .toList();
         }
     }

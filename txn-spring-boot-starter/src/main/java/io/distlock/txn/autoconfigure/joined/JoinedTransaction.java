@@ -301,8 +301,8 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
-    public boolean mayHaveWritten(Predicate<String> tables) {
-        return work.mayHaveWritten(tables);
+    public boolean mayHaveWritten(Predicate<String> tables, boolean includesInserts) {
+        return work.mayHaveWritten(tables, includesInserts);
     }
 
     @Override

@@ -1,8 +1,12 @@
 package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
+import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
+import org.hibernate.FlushMode;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.event.spi.EventSource;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
 
@@ -10,6 +14,13 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 final class LocalEntities {
 
     private LocalEntities() {}
+
+    /** Keeps a query from writing what a read-only method has changed for display, until the returned action runs. */
+    static Runnable suspendFlushing(LocalTransactionManager manager) {
+        return HibernateSessions.isPersistenceContext(manager.boundResource())
+                ? OfHibernate.suspendFlushing(manager)
+                : () -> {};
+    }
 
     /** Called before the commit of a transaction that only read-only methods have joined. Only a persist or remove asks for a write. */
     static void discardChanges(LocalTransactionManager manager) {
@@ -45,12 +56,30 @@ final class LocalEntities {
                 return false;
             }
             try {
-                return session.isDirty();
+                return Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                        .anyMatch(entry -> isChanged(entry.getKey(), entry.getValue(), session));
             } catch (RuntimeException invalidChange) {
                 return true;
             } finally {
                 session.clear();
             }
+        }
+
+        static Runnable suspendFlushing(LocalTransactionManager manager) {
+            EventSource session = sessionOf(manager);
+            if (session == null || session.getHibernateFlushMode() != FlushMode.AUTO) {
+                return () -> {};
+            }
+            session.setHibernateFlushMode(FlushMode.COMMIT);
+            return () -> session.setHibernateFlushMode(FlushMode.AUTO);
+        }
+
+        /** The session's own dirty check cascades in Hibernate 6, which can insert rows. */
+        private static boolean isChanged(Object entity, EntityEntry entry, EventSource session) {
+            EntityPersister persister = entry.getPersister();
+            return entry.getLoadedState() != null
+                    && persister.findDirty(persister.getValues(entity), entry.getLoadedState(), entity, session)
+                            != null;
         }
 
         private static boolean mayHaveQueuedActions(EventSource session) {

@@ -73,6 +73,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     private @Nullable Route route;
     private @Nullable LocalLockWait lockWait;
     private Runnable leave = NOTHING;
+    private Runnable resumeFlushing = NOTHING;
     private boolean isBranch;
     private boolean isCommitting;
 
@@ -114,6 +115,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             beforeCompletion();
             ending();
         }
+    }
+
+    boolean hasSavepointInOther() {
+        return owners.keySet().stream().anyMatch(TransactionStatus::hasSavepoint);
     }
 
     /** Whether a method that may write has joined. */
@@ -163,8 +168,13 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                                         distributed.transaction().id()));
             default -> {
                 if (real == null && shared.isInUnobservedTransaction()) {
-                    requireReadOnly(definition);
-                    return manager.delegate().getTransaction(definition);
+                    if (definition.isReadOnly()) {
+                        return manager.delegate().getTransaction(definition);
+                    }
+                    warnOfUnobservedTransaction();
+                }
+                if (!caller.isJdbc() && !definition.isReadOnly()) {
+                    shared.requireNoSavepoint();
                 }
                 boolean isJdbcInJpa = caller.isJdbc() && !manager.isJdbc();
                 if (isJdbcInJpa && taking.isEmpty()) {
@@ -175,7 +185,8 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 }
                 join(definition);
                 // JPA has no savepoints. A status with a savepoint is ended alike by each manager.
-                boolean isNested = definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED;
+                boolean isNested =
+                        isBranch && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED;
                 TransactionStatus status =
                         (isJdbcInJpa && isNested ? caller : manager).delegate().getTransaction(definition);
                 taking.add(status);
@@ -234,14 +245,15 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                         "Let its exception end the distributed transaction, or call them after the NESTED method has returned.");
     }
 
-    /** The end of the enclosing transaction would unbind a transaction that begins here. */
-    private void requireReadOnly(TransactionDefinition definition) {
-        if (!definition.isReadOnly()) {
-            throw new IllegalTransactionStateException(
-                    ("Local transaction of '%s' cannot join inside a transaction whose manager is not a bean, or is excluded."
-                                    + " Use the bean for both, or REQUIRES_NEW for work that may commit independently")
-                            .formatted(name()));
-        }
+    /** The end of the enclosing transaction unbinds the one that begins here. */
+    private void warnOfUnobservedTransaction() {
+        manager.lenient()
+                .report(
+                        LogFactory.getLog(LocalTransactionBranch.class),
+                        ("A method of '%s' joins a distributed transaction inside a transaction whose manager is not a bean, or is excluded."
+                                        + " Work after that transaction commits at once, and stays after a rollback.")
+                                .formatted(name()),
+                        "Use the bean for both.");
     }
 
     private void join(TransactionDefinition definition) {
@@ -251,6 +263,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                     distributed.transaction().options().name());
             beginReal(definition);
             route = Route.current(manager.dataSource());
+            resumeFlushing = definition.isReadOnly() ? LocalEntities.suspendFlushing(manager) : NOTHING;
         } else if (route != null) {
             requireSameRoute(route, definition);
         }
@@ -270,6 +283,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                     "Local transaction of '%s' cannot be a branch: %s".formatted(manager.name(), e.getMessage()), e);
         }
         isBranch = true;
+        resumeFlushing.run();
+        if (exposed != null && !manager.isJdbc()) {
+            SharedDataSource.markActive(exposed);
+        }
     }
 
     /** If it fails, as where the pool has no connection left, the thread has what it had before: the work may go on, or try again. */
@@ -298,9 +315,6 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         TransactionStatus begun = local.begin(definition);
         try {
             exposed = (ConnectionHolder) TransactionSynchronizationManager.getResource(local.dataSource());
-            if (exposed != null && !local.isJdbc()) {
-                SharedDataSource.markActive(exposed);
-            }
             carriers.forEach(carrier -> marks.put(carrier, carrier.begun(local.dataSource())));
             limitLockWaits();
             return begun;
@@ -459,7 +473,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     @Override
     public void beforeCompletion() {
         isCommitting = true;
-        if (real != null
+        if (isBranch
                 && exposed != null
                 && exposed.isRollbackOnly()
                 && distributed.transaction().rollbackCause().isEmpty()) {
@@ -475,8 +489,9 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             lockWait = null;
         }
         if (real != null && !isBranch) {
+            resumeFlushing.run();
             if (isCommitting && distributed.transaction().rollbackCause().isEmpty()) {
-                commitWithoutBranch();
+                commitWithoutBranch(real.isRollbackOnly());
             } else {
                 rollback();
             }
@@ -485,25 +500,22 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         isCommitting = false;
     }
 
-    /** A read-only method may ignore its own error, so a transaction that the database has aborted only warns. */
-    private void commitWithoutBranch() {
-        Optional<SQLException> refusal = refusal();
-        if (refusal.isPresent()) {
-            rollback();
+    /** Code that only reads may ignore an error, so a transaction that an error has ended only warns. */
+    private void commitWithoutBranch(boolean isRollbackOnly) {
+        if (isRollbackOnly || refusal().isPresent()) {
             manager.lenient()
                     .report(
                             LogFactory.getLog(LocalTransactionBranch.class),
-                            ("The database has ended the local transaction that a read-only method of '%s' began, and '%s' continues."
-                                            + " Any writes outside @Transactional methods are lost.")
+                            ("The local transaction that a read-only method of '%s' began has ended early, and '%s' continues."
+                                            + " Writes outside @Transactional methods may be lost.")
                                     .formatted(
                                             name(),
                                             distributed.transaction().options().name()),
                             "Write in @Transactional methods, and do not ignore SQL errors.");
-            return;
         }
         LocalEntities.discardChanges(manager);
         try {
-            end(true);
+            end(!isRollbackOnly);
         } catch (RuntimeException e) {
             distributed.transaction().setRollbackOnly(e);
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -62,6 +63,15 @@ final class SharedDataSource {
                 && Boolean.TRUE.equals(new DirectFieldAccessor(holder).getPropertyValue(IS_ACTIVE))
                 && !distributed.wasBoundBefore(holder)
                 && others().stream().noneMatch(other -> other.hasBegun() || other.isBypassed());
+    }
+
+    /** The rollback to a JDBC savepoint would leave the changes of a JPA method in the persistence context. */
+    void requireNoSavepoint() {
+        if (others().stream().anyMatch(other -> other.manager().isJdbc() && other.hasSavepointInOther())) {
+            throw new NestedTransactionNotSupportedException(
+                    "A writing method of '%s' cannot run inside a NESTED method of a JDBC manager"
+                            .formatted(manager.name()));
+        }
     }
 
     /** A JPA manager exposes its connection without this mark, so any JDBC manager would adopt and commit it instead of joining. */

@@ -63,7 +63,7 @@ public interface ConnectionWork extends JoinedResource {
     }
 
     /** Whether uncommitted SQL may have changed a matching table, unqualified and in lower case. False if the mode does not read SQL. */
-    default boolean mayHaveWritten(Predicate<String> tables) {
+    default boolean mayHaveWritten(Predicate<String> tables, boolean includesInserts) {
         return false;
     }
 

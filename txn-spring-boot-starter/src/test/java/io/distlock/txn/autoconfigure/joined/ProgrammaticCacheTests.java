@@ -259,6 +259,22 @@ class ProgrammaticCacheTests {
         assertThat(stock.get("a")).isNull();
     }
 
+    @Test
+    void rollbackEvictsAPutIfTheManagerRenamesTheCache() {
+        Cache ofTenant = new ConcurrentMapCache("stock:acme");
+        runner().withBean(DataSource.class, JoinedApplication::database)
+                .withBean(CacheManager.class, () -> new ConcurrentMapCacheManager() {
+                    @Override
+                    public Cache getCache(String name) {
+                        return ofTenant;
+                    }
+                })
+                .withUserConfiguration(Lookups.class)
+                .run(context -> writeAndRollBack(context, "stock", cache -> cache.put("a", 99)));
+
+        assertThat(ofTenant.get("a")).isNull();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void rollbackEvictsAReadOfAJCacheOnlyIfItReadsThrough(boolean isReadThrough) {

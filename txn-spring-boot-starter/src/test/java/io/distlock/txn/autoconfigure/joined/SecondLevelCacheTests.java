@@ -159,9 +159,8 @@ class SecondLevelCacheTests {
         withWallets(wallets -> {
             wallets.end(commits, () -> {
                 wallets.jdbc.update("UPDATE wallet SET balance = 999");
-                assertThat(wallets.entities.find(Wallet.class, 3).balance).isEqualTo(999);
-                assertThat(elsewhere(() -> wallets.entities.find(Wallet.class, 3).balance))
-                        .isEqualTo(100);
+                assertThat(wallets.describe(3)).isEqualTo("999 [] [999]");
+                assertThat(elsewhere(() -> wallets.describe(3))).isEqualTo("100 [] [100]");
             });
 
             assertThat(wallets.describe(1)).isEqualTo(commits ? "999 [] [999]" : "100 [] [100]");
@@ -189,6 +188,7 @@ class SecondLevelCacheTests {
             wallets.end(commits, () -> wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)"));
             assertThat(wallets.queriesFor(() -> wallets.describe(1))).isZero();
 
+            wallets.end(commits, () -> wallets.jdbc.execute("INSERT INTO wallet VALUES (4, 0)"));
             wallets.end(commits, () -> wallets.change(1, wallet -> wallet.balance = 999));
             assertThat(wallets.queriesFor(() -> wallets.entities.find(Wallet.class, 2)))
                     .isZero();
@@ -197,6 +197,23 @@ class SecondLevelCacheTests {
             assertThat(wallets.queriesFor(() -> wallets.entities.find(Wallet.class, 1)))
                     .as("the changed entry is cached again")
                     .isZero();
+        });
+    }
+
+    @Test
+    void rolledBackResultOfANativeQueryIsNotCached() {
+        withWallets(wallets -> {
+            Supplier<List<?>> ids = () -> wallets.entities
+                    .createNativeQuery("SELECT id FROM unmapped")
+                    .setHint("org.hibernate.cacheable", true)
+                    .getResultList();
+
+            wallets.end(false, () -> {
+                wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)");
+                assertThat(ids.get()).hasSize(1);
+            });
+
+            assertThat(ids.get()).isEmpty();
         });
     }
 

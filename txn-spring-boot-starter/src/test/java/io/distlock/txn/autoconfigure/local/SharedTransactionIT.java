@@ -42,7 +42,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -117,7 +117,7 @@ class SharedTransactionIT {
                         .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
             });
 
-            assertThat(output).contains("Any writes outside @Transactional methods are lost");
+            assertThat(output).contains("Writes outside @Transactional methods may be lost");
         });
     }
 
@@ -142,6 +142,7 @@ class SharedTransactionIT {
             bank.distributed(() -> {
                 bank.read("jpa");
                 bank.account().balance = 0;
+                bank.entities.createQuery("FROM account").getResultList();
             });
 
             assertThat(balances()).containsExactly(100);
@@ -229,14 +230,59 @@ class SharedTransactionIT {
     }
 
     @Test
-    void firstWriteInsideATransactionOfAManagerThatIsNoBeanIsRejected() {
+    void firstWriteInsideATransactionOfAManagerThatIsNoBeanIsReported(CapturedOutput output) {
         run(bank -> {
-            assertThatExceptionOfType(IllegalTransactionStateException.class)
-                    .isThrownBy(() ->
-                            bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)))))
-                    .withMessageContaining("not a bean");
+            bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1))));
 
-            assertThat(balances()).containsExactly(100);
+            assertThat(balances()).containsExactly(101);
+            assertThat(output).contains("whose manager is not a bean");
+        });
+    }
+
+    @Test
+    void caughtFailuresAfterAReadOnlyMethodDoNotRollBack() {
+        run(bank -> {
+            bank.distributed(() -> {
+                bank.read("jpa");
+                assertThatException().isThrownBy(() -> bank.entities.createQuery("FROM unknown"));
+            });
+            bank.distributed(() -> {
+                bank.read("jpa");
+                assertThatException()
+                        .isThrownBy(() ->
+                                bank.write(NO_BEAN, () -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)")));
+                bank.write("jpa", () -> bank.account().balance = 5);
+            });
+
+            assertThat(balances()).containsExactly(5);
+        });
+    }
+
+    @Test
+    void queryFlushesOnceAWritingMethodHasJoined() {
+        run(bank -> bank.distributed(() -> {
+            bank.read("jpa");
+            bank.write("jpa", () -> {
+                bank.account().balance = 5;
+                assertThat(bank.entities
+                                .createQuery("SELECT a.balance FROM account a", Integer.class)
+                                .getResultList())
+                        .containsExactly(5);
+            });
+        }));
+    }
+
+    @Test
+    void jpaWriteInsideANestedJdbcMethodIsRejected() {
+        run(bank -> {
+            TransactionTemplate nested = bank.template("jdbc");
+            nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+            assertThatExceptionOfType(NestedTransactionNotSupportedException.class)
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jpa");
+                        nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
+                    }));
         });
     }
 

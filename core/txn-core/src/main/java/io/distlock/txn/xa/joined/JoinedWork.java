@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -147,14 +146,10 @@ public final class JoinedWork {
         return branches.values().stream().anyMatch(JoinedBranch::hasWritten);
     }
 
-    /** Whether a branch names a matching table as written, or cannot name what it wrote. The test gets unqualified names in lower case. */
-    public boolean mayHaveWritten(Predicate<String> tables) {
-        return branches.values().stream().filter(JoinedBranch::hasWritten).anyMatch(branch -> branch.writes()
-                .names()
-                .map(names -> names.stream()
-                        .map(name -> name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT))
-                        .anyMatch(tables))
-                .orElse(true));
+    /** See {@link io.distlock.txn.xa.BranchWrites#mayInclude}. */
+    public boolean mayHaveWritten(Predicate<String> tables, boolean includesInserts) {
+        return branches.values().stream()
+                .anyMatch(branch -> branch.hasWritten() && branch.writes().mayInclude(tables, includesInserts));
     }
 
     /** Whether a write was sent, even if it failed or was rolled back. */
