@@ -8,6 +8,8 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,10 @@ final class Application implements AutoCloseable {
     private static final String PERSISTENCE = "|org.springframework.boot.hibernate.*|org.mybatis.*";
     private static final String DISTLOCK = "|io.distlock.(txn|spring).*";
 
+    private static final String SERVICES = "distlock.txn.services=order, stock";
+    private static final String SECRET = "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more";
+    private static final String LOG = "distlock.txn.log.jdbc.data-source=east";
+
     final ConfigurableApplicationContext context;
 
     private Application(SpringApplicationBuilder builder, String name, String included) {
@@ -57,8 +63,6 @@ final class Application implements AutoCloseable {
                         "logging.level.org.hibernate=off",
                         "logging.level.com.zaxxer.hikari.pool.ProxyConnection=error",
                         "distlock.initialize-schema=always",
-                        "distlock.txn.services=order, stock",
-                        "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more",
                         // Runs are sequential, so a statement can only wait for its own branch, which never ends first.
                         "distlock.txn.lock-wait=1s",
                         "distlock.txn.timeout=100s")
@@ -66,16 +70,25 @@ final class Application implements AutoCloseable {
     }
 
     static Application withoutDistlock(DatabaseServer server) {
-        return new Application(runningPrograms(new Databases(server, "alone")), "alone", WEB + PERSISTENCE);
+        return new Application(runningPrograms(new Databases(server, "alone", false)), "alone", WEB + PERSISTENCE);
     }
 
     static Application service(DatabaseServer server, int callerPort) {
         return new Application(
-                runningPrograms(new Databases(server, "stock"))
+                runningPrograms(new Databases(server, "stock", false))
                         .properties(
-                                "distlock.txn.log.jdbc.data-source=east",
+                                SERVICES,
+                                SECRET,
+                                LOG,
                                 "distlock.txn.http.targets.order.url=http://127.0.0.1:" + callerPort),
                 "stock",
+                WEB + PERSISTENCE + DISTLOCK);
+    }
+
+    static Application local(DatabaseServer server) {
+        return new Application(
+                runningPrograms(new Databases(server, "shop", true)).properties(LOG),
+                "shop",
                 WEB + PERSISTENCE + DISTLOCK);
     }
 
@@ -85,6 +98,8 @@ final class Application implements AutoCloseable {
                         .initializers(starting ->
                                 TestPropertyValues.of("server.port=" + port).applyTo(starting))
                         .properties(
+                                SERVICES,
+                                SECRET,
                                 "spring.datasource.url=" + server.jdbcUrl(),
                                 "spring.datasource.username=" + Databases.USER,
                                 "distlock.txn.http.targets.stock.url=" + service.url()),
@@ -116,6 +131,11 @@ final class Application implements AutoCloseable {
             RuntimeException failure = handler.failure;
             throw failure != null ? failure : e;
         }
+    }
+
+    /** Only meaningful if no transaction can complete after its response. */
+    List<String> takeLeakedConnections() {
+        return databases().takeLeaksOf(Objects.requireNonNull(context.getBean(Handler.class).thread));
     }
 
     /** Waits for phase two, the callbacks of incoming calls, and the return of all connections. */
@@ -172,9 +192,11 @@ final class Application implements AutoCloseable {
 
         private transient volatile Runnable code = () -> {};
         private volatile @Nullable RuntimeException failure;
+        private transient volatile @Nullable Thread thread;
 
         @Override
         protected void doPost(HttpServletRequest request, HttpServletResponse response) {
+            thread = Thread.currentThread();
             try {
                 code.run();
             } catch (RuntimeException e) {

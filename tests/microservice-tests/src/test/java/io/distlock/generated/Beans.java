@@ -2,25 +2,16 @@ package io.distlock.generated;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.generated.Options.Database;
-import io.distlock.generated.Options.Item;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Param;
 import org.apache.ibatis.annotations.Select;
 import org.mybatis.spring.SqlSessionTemplate;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.cache.Cache;
-import org.springframework.cache.CacheManager;
-import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
-import org.springframework.cache.interceptor.CacheResolver;
-import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
@@ -31,10 +22,11 @@ import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.jdbc.support.incrementer.PostgresSequenceMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.scheduling.annotation.EnableAsync;
 
 /** The configuration of the application that runs the programs. It does not know distlock. */
-@EnableCaching
-@Import({Stock.class, Callbacks.class})
+@EnableAsync
+@Import({CacheBeans.class, Stock.class, Callbacks.class, Tenant.Mailer.class})
 class Beans {
 
     static final ThreadLocal<Database> ROUTE = ThreadLocal.withInitial(() -> Database.EAST);
@@ -50,7 +42,7 @@ class Beans {
         int update(@Param("sql") String sql);
 
         @Select("${sql}")
-        int query(@Param("sql") String sql);
+        List<String> query(@Param("sql") String sql);
     }
 
     /** Keeps an incrementer that is not a bean. */
@@ -126,25 +118,10 @@ class Beans {
         return new Numbers(incrementerOf(router, "own_numbers"));
     }
 
-    @Bean("PLAIN")
-    @Primary
-    CacheManager plainCaches() {
-        return new ConcurrentMapCacheManager();
-    }
-
-    @Bean("TRANSACTION_AWARE")
-    CacheManager transactionAwareCaches() {
-        return new TransactionAwareCacheManagerProxy(new ConcurrentMapCacheManager());
-    }
-
-    @Bean
-    CacheResolver cacheOfItem(BeanFactory beans) {
-        return call -> List.of(cache(beans, (Item) Objects.requireNonNull(call.getArgs()[0])));
-    }
-
-    static Cache cache(BeanFactory beans, Item item) {
-        return Objects.requireNonNull(
-                beans.getBean(item.name(), CacheManager.class).getCache(Stock.CACHE));
+    static void withRoute(Database database, Runnable body) {
+        Database outer = ROUTE.get();
+        ROUTE.set(database);
+        Work.withReset(body, () -> ROUTE.set(outer));
     }
 
     private static DataFieldMaxValueIncrementer incrementerOf(DataSource dataSource, String name) {

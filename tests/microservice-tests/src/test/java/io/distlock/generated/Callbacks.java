@@ -2,15 +2,24 @@ package io.distlock.generated;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.core.annotation.Order;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Transactional listeners, and the common executor that queues a transaction's actions in a thread-local list. Thread-safe. */
+/** Transactional listeners, a plain synchronization, and the common executor that queues a transaction's actions in a thread-local list. Thread-safe. */
 class Callbacks {
 
-    record Actions(Runnable beforeCommit, Runnable afterCommit, Runnable afterRollback, Runnable afterCompletion) {}
+    record Actions(Runnable beforeCommit, Runnable afterCommit, Runnable afterRollback, Runnable afterCompletion) {
+
+        void complete(int status) {
+            if (status == TransactionSynchronization.STATUS_ROLLED_BACK) {
+                afterRollback.run();
+            }
+            afterCompletion.run();
+        }
+    }
 
     private static final ThreadLocal<List<Actions>> QUEUE = new ThreadLocal<>();
 
@@ -19,19 +28,36 @@ class Callbacks {
         event.beforeCommit().run();
     }
 
+    @Order(1)
     @TransactionalEventListener
     public void afterCommit(Actions event) {
         event.afterCommit().run();
     }
 
+    @Order(1)
     @TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
     public void afterRollback(Actions event) {
         event.afterRollback().run();
     }
 
+    @Order(2)
     @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
     public void afterCompletion(Actions event) {
         event.afterCompletion().run();
+    }
+
+    static void register(Actions actions) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                actions.afterCommit().run();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                actions.complete(status);
+            }
+        });
     }
 
     static void queue(Actions actions) {
@@ -76,12 +102,7 @@ class Callbacks {
 
         @Override
         public void afterCompletion(int status) {
-            for (Actions actions : QUEUE.get()) {
-                if (status == STATUS_ROLLED_BACK) {
-                    actions.afterRollback().run();
-                }
-                actions.afterCompletion().run();
-            }
+            QUEUE.get().forEach(actions -> actions.complete(status));
             QUEUE.remove();
         }
     }

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.generated.Options.Database;
 import io.distlock.generated.Options.Ids;
+import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Setting;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -30,18 +31,25 @@ final class Databases {
     static final String USER = sql("postgres", "");
     static final String VARIABLE = sql("coalesce(current_setting('app.tenant', true), '')", "coalesce(@tenant, '')");
 
+    /** Each update appends its label, so that a lost one can be named. */
+    private static final String HISTORY = "history VARCHAR(2000) DEFAULT ''";
+
     private final String prefix;
-    private final Map<Database, HikariDataSource> pools = new EnumMap<>(Database.class);
+    private final Map<Database, ObservedPool> pools = new EnumMap<>(Database.class);
     private final Map<Database, HikariDataSource> observers = new EnumMap<>(Database.class);
     private final Map<Database, String> cleanSessions = new EnumMap<>(Database.class);
 
-    Databases(DatabaseServer server, String prefix) {
+    /** @param limitsLockWaits whether a statement that waits for its own request should fail, where distlock sets no limit */
+    Databases(DatabaseServer server, String prefix, boolean limitsLockWaits) {
         this.prefix = prefix;
         for (Database database : Database.values()) {
             server.createDatabase(name(database));
             observers.put(database, connect(server.jdbcUrl(name(database)), 1));
             pools.put(database, connect(server.jdbcUrl(name(database)), 10));
             pool(database).setAutoCommit(database != Database.MANUAL);
+            if (limitsLockWaits && database == Database.EAST) {
+                pool(database).setConnectionInitSql(sql("SET lock_timeout = '1s'", "SET innodb_lock_wait_timeout = 1"));
+            }
             createTables(database);
             cleanSessions.put(database, sessions(pool(database), 1).get(0));
         }
@@ -83,22 +91,23 @@ final class Databases {
                         .isEmpty();
     }
 
-    /** Returns the new and changed rows, and restores the initial ones. */
+    /** Returns the label and location of each stored write, and restores the initial rows. */
     List<String> takeRows() {
         List<String> rows = new ArrayList<>();
         for (Database database : Database.values()) {
-            StringJoiner query = new StringJoiner(" UNION ALL ")
-                    .add("SELECT concat(name, '=', amount), 'UPDATE stock SET amount = 0' FROM stock WHERE amount <> 0")
-                    .add(
-                            "SELECT concat('balance=', balance), 'UPDATE account SET balance = %1$d' FROM account WHERE balance <> %1$d"
-                                    .formatted(balance(database)));
-            tables(database)
-                    .forEach(table -> query.add(
-                            "SELECT concat(name, ' in %1$s'), 'DELETE FROM %1$s' FROM %1$s".formatted(table)));
+            StringJoiner query = new StringJoiner(" UNION ALL ");
+            for (String table : List.of("stock", "account", "product")) {
+                query.add("SELECT history, '%1$s', 'UPDATE %1$s SET history = DEFAULT' FROM %1$s WHERE history <> ''"
+                        .formatted(table));
+            }
+            Stream.concat(tables(database).stream(), Stream.of("tag"))
+                    .forEach(table -> query.add("SELECT name, '%1$s', 'DELETE FROM %1$s' FROM %1$s".formatted(table)));
             Set<String> restoring = new HashSet<>();
             observer(database).query(query.toString(), row -> {
-                rows.add(row.getString(1).replace(name(database) + "_", "") + " at " + database);
-                restoring.add(row.getString(2));
+                String table = row.getString(2).replace(name(database) + "_", "");
+                Journal.labelsIn(row.getString(1))
+                        .forEach(label -> rows.add("%s in %s at %s".formatted(label, table, database)));
+                restoring.add(row.getString(3));
             });
             restoring.forEach(observer(database)::update);
         }
@@ -116,6 +125,12 @@ final class Databases {
             }
         });
         return dirty;
+    }
+
+    List<String> takeLeaksOf(Thread thread) {
+        return pools.values().stream()
+                .flatMap(pool -> pool.takeLeaksOf(thread).stream())
+                .toList();
     }
 
     void closeObservers() {
@@ -166,11 +181,18 @@ final class Databases {
             String id = table.matches("by_(assigned|uuid)") ? "VARCHAR(36)" : sql("BIGSERIAL", "BIGINT AUTO_INCREMENT");
             jdbc.execute("CREATE TABLE %s (id %s PRIMARY KEY, name VARCHAR(60))".formatted(table, id));
         }
-        jdbc.execute("CREATE TABLE stock (name VARCHAR(60) PRIMARY KEY, amount INT DEFAULT 0)");
-        jdbc.execute(
-                "INSERT INTO stock (name) VALUES ('PLAIN'), ('TRANSACTION_AWARE'), ('joined'), ('independent'), ('taken')");
-        jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT)");
-        jdbc.update("INSERT INTO account VALUES (1, ?)", balance(database));
+        jdbc.execute("CREATE TABLE stock (name VARCHAR(60) PRIMARY KEY, %s)".formatted(HISTORY));
+        Stream.concat(Stream.of(Item.values()).map(Item::name), Stream.of("joined", Journal.INDEPENDENT, "taken"))
+                .forEach(name -> jdbc.update("INSERT INTO stock (name) VALUES (?)", name));
+        jdbc.execute("CREATE TABLE account (id INT PRIMARY KEY, home VARCHAR(60), %s)".formatted(HISTORY));
+        jdbc.update("INSERT INTO account (id, home) VALUES (?, ?)", Entities.ID, database.name());
+        jdbc.execute("CREATE TABLE product (id INT PRIMARY KEY, %s)".formatted(HISTORY));
+        jdbc.update("INSERT INTO product (id) VALUES (?)", Entities.ID);
+        jdbc.execute("CREATE TABLE tag (product_id INT, name VARCHAR(60))");
+        jdbc.execute("CREATE TABLE country (id INT PRIMARY KEY)");
+        jdbc.update("INSERT INTO country VALUES (?)", Entities.ID);
+        jdbc.execute("CREATE TABLE country_language (country_id INT, name VARCHAR(60))");
+        jdbc.update("INSERT INTO country_language VALUES (?, 'English')", Entities.ID);
         jdbc.execute("CREATE TABLE table_ids (sequence_name VARCHAR(60) PRIMARY KEY, next_val BIGINT)");
         jdbc.execute("INSERT INTO table_ids VALUES ('by_table', 10)");
         for (String name : List.of("auto_ids", "sequence_ids", "bean_numbers", "own_numbers")) {
@@ -197,12 +219,8 @@ final class Databases {
         return new JdbcTemplate(Objects.requireNonNull(observers.get(database)));
     }
 
-    private static int balance(Database database) {
-        return database == Database.EAST ? 100 : 200;
-    }
-
-    private static HikariDataSource connect(String url, int size) {
-        HikariDataSource pool = new HikariDataSource();
+    private static ObservedPool connect(String url, int size) {
+        ObservedPool pool = new ObservedPool();
         pool.setJdbcUrl(url);
         pool.setUsername(USER.isEmpty() ? null : USER);
         pool.setMaximumPoolSize(size);

@@ -6,21 +6,29 @@ import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Release;
 import io.distlock.generated.Options.Sql;
-import java.util.List;
-import java.util.Optional;
+import io.distlock.generated.Options.Update;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A warning or rejection that allows a difference, if the program contains what it is about. Any other message allows none. */
+/** A warning or rejection that allows a difference in the steps that it is about. Any other message allows none. */
 enum Excuse {
     OWN_MANAGER("transaction manager that is not a bean"),
     SECOND_COMMIT("commits on a second connection"),
     CLOSED_WITHOUT_COMMIT("closes a connection of .* without committing"),
     ENTITY_OUTSIDE_TRANSACTION("changes a JPA entity outside any local transaction"),
+    OUTDATED_ENTITY("with SQL while it has a JPA entity of that table"),
+    OUTDATED_AFTER_JDBC("runs after JPA methods of the same distributed transaction"),
+    /** The local mode cannot see a transaction that such a manager begins, and therefore has no message. */
+    OWN_TRANSACTION(""),
+    AUTO_COMMITTED("ran SQL outside any @Transactional method and rolled back"),
     ABORTED_BRANCH("current transaction is aborted|A statement failed outside any local transaction"),
     /** After a partial rollback of an insert, InnoDB keeps a gap lock that blocks other inserts. */
     GAP_LOCK("timed out on a row lock"),
-    SHARED_ROLLBACK("would also undo the work of another connection");
+    SHARED_ROLLBACK("would also undo the work of another connection"),
+    /** As in one enclosing transaction, the local mode cannot undo a single method. */
+    FAILED_METHOD("Local transaction of .* was rolled back|already marked as rollback-only"),
+    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread"),
+    INSIDE_OWN_TRANSACTION("cannot join inside a transaction whose manager is not a bean");
 
     private final Pattern message;
 
@@ -28,48 +36,50 @@ enum Excuse {
         this.message = Pattern.compile(message);
     }
 
-    static Optional<Excuse> warning(Step program, Observation run) {
-        return find(program, run.warnings())
-                .filter(excuse -> !excuse.isRejection())
-                .findFirst();
-    }
-
-    /** A called service only logs why it votes no. The transaction must have rolled back, unless a warning says otherwise. */
-    static Optional<Excuse> rejection(Step program, Observation run) {
-        return Stream.concat(find(program, run.get(Aspect.EXCEPTION)), find(program, run.warnings()))
-                .filter(Excuse::isRejection)
-                .filter(excuse ->
-                        run.equals(run.rolledBack()) || warning(program, run).isPresent())
-                .findFirst();
-    }
-
-    private static Stream<Excuse> find(Step program, List<String> messages) {
-        return Stream.of(values())
-                .filter(excuse -> messages.stream().anyMatch(excuse.message.asPredicate()))
-                .filter(excuse -> program.flattened().anyMatch(excuse::isAbout));
-    }
-
-    private boolean isRejection() {
-        return this == ABORTED_BRANCH || this == GAP_LOCK || this == SHARED_ROLLBACK;
-    }
-
-    private boolean isAbout(Step step) {
+    boolean isRejection() {
         return switch (this) {
-            case OWN_MANAGER -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
+            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC, INSIDE_OWN_TRANSACTION ->
+                true;
+            default -> false;
+        };
+    }
+
+    /** A called service only logs why it votes no, so a rejection can be among the warnings. */
+    boolean appliesTo(Mode mode, Observation run) {
+        if (this == OWN_TRANSACTION) {
+            return mode.isLocal() && (mode.rollsBack() || run.hasFailed());
+        }
+        // The intended rollback comes before the commit that would report the failed method.
+        if (this == FAILED_METHOD && mode == Mode.LOCAL_ROLLBACK && !run.hasFailed()) {
+            return true;
+        }
+        boolean isOnlyLocal = this == AUTO_COMMITTED || this == FAILED_METHOD || this == JPA_AFTER_JDBC;
+        return (mode.isLocal() || !isOnlyLocal)
+                && (run.hasFailed() || !isRejection())
+                && Stream.concat(run.get(Aspect.EXCEPTION).stream(), run.warnings().stream())
+                        .anyMatch(message.asPredicate());
+    }
+
+    boolean isAbout(Place place) {
+        Step step = place.step();
+        return switch (this) {
+            case OWN_MANAGER, OWN_TRANSACTION, INSIDE_OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
             case SECOND_COMMIT -> step.hasAny(Release.COMMIT, Release.AUTO_COMMIT);
             case CLOSED_WITHOUT_COMMIT -> step.hasAny(Release.NOTHING);
             case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange");
+            case OUTDATED_ENTITY, OUTDATED_AFTER_JDBC -> step.is("updateAccount");
+            case AUTO_COMMITTED ->
+                !step.isBlock()
+                        && !place.position().hasTransaction()
+                        && !step.hasAny(Update.EVICT_TRANSACTIONAL, Update.PUT_TRANSACTIONAL);
+            case ABORTED_BRANCH -> step.is("failingStatement") || step.hasAny(Sql.FAILING, Ending.FAILING_STATEMENT);
             case GAP_LOCK ->
                 !DatabaseServer.isPostgres()
-                        && step.hasAny(
-                                Ending.EXCEPTION,
-                                Ending.ROLLBACK_ONLY,
-                                Ending.FAILING_STATEMENT,
-                                Release.ROLLBACK,
-                                Release.NOTHING,
-                                Sql.FAILING);
-            case SHARED_ROLLBACK -> step.is("secondConnection") || OWN_MANAGER.isAbout(step);
-            case ABORTED_BRANCH -> step.is("failingStatement") || step.hasAny(Sql.FAILING, Ending.FAILING_STATEMENT);
+                        && (step.rollsBack() || step.hasAny(Release.ROLLBACK, Release.NOTHING, Sql.FAILING));
+            case SHARED_ROLLBACK -> step.is("secondConnection") || OWN_MANAGER.isAbout(place);
+            case FAILED_METHOD ->
+                step.rollsBack() && place.position().enter(step).suspensions() == 0;
+            case JPA_AFTER_JDBC -> step.hasAny(Manager.JDBC);
         };
     }
 }

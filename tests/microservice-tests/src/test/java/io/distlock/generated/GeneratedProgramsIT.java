@@ -6,22 +6,30 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Client;
+import io.distlock.generated.Options.Database;
 import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Lookup;
+import io.distlock.generated.Options.Release;
+import io.distlock.generated.Options.View;
+import io.distlock.generated.Verdict.Difference;
 import java.sql.Connection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Random programs that are correct without distlock give the same results as an initiator and as an incoming call.
+ * Random programs that are correct without distlock give the same results as an initiator and as an incoming call with joined
+ * connections, and as an initiator with local transactions.
  *
  * <p>{@code -Dgenerated.seeds=7,42} selects programs. {@code -Dgenerated.duration=20m} instead checks consecutive seeds, starting at
  * {@code generated.first-seed}. A failure is printed as the body of a lambda for {@link Runner#run}.
@@ -29,7 +37,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @Tag("database")
 class GeneratedProgramsIT {
 
-    private static final int DEFAULT_SEEDS = 18;
+    private static final int DEFAULT_SEEDS = 48;
 
     private static DatabaseServer server;
     private static Runner runner;
@@ -53,14 +61,37 @@ class GeneratedProgramsIT {
     void programsBehaveAsTheyDoAlone() {
         Search search = new Search((program, mode) -> runner.run(program::run, mode), System.out::println);
 
-        seeds().forEach(seed ->
-                assertThatCode(() -> search.check(seed)).as("seed %d", seed).doesNotThrowAnyException());
+        seeds().forEach(seed -> {
+            for (Integration integration : Integration.values()) {
+                assertThatCode(() -> search.check(seed, integration))
+                        .as(
+                                "seed %d, %s:%n%s",
+                                seed,
+                                integration,
+                                Generator.program(seed, integration).toJava())
+                        .doesNotThrowAnyException();
+            }
+        });
 
         System.out.println(search.summary());
         assertThat(search.failures()).isEmpty();
         if (System.getProperty("generated.seeds") == null) {
             assertThat(search.shareWithoutExcuse()).as(search.summary()).isGreaterThan(0.5);
         }
+    }
+
+    @Test
+    void beansKeepTheirFieldsWithJoinedConnections() {
+        // The manual states that the proxy of a pool or router has none.
+        assertThat(runner.beanFields(Mode.INITIATOR_COMMIT, DataSource.class))
+                .containsAll(runner.beanFields(Mode.ALONE, DataSource.class));
+    }
+
+    @Test
+    void beansKeepTheirFieldsWithLocalTransactions() {
+        // Here the transaction managers have such proxies instead.
+        assertThat(runner.beanFields(Mode.LOCAL_COMMIT, TransactionManager.class))
+                .containsAll(runner.beanFields(Mode.ALONE, TransactionManager.class));
     }
 
     @Test
@@ -71,7 +102,7 @@ class GeneratedProgramsIT {
 
         LongStream.range(0, DEFAULT_SEEDS)
                 .takeWhile(seed -> search.failures().isEmpty())
-                .forEach(search::check);
+                .forEach(seed -> search.check(seed, Integration.JOINED));
 
         assertThat(search.failures()).singleElement().satisfies(failure -> {
             assertThat(failure.mode()).isEqualTo(Mode.CALL_ROLLBACK);
@@ -82,12 +113,34 @@ class GeneratedProgramsIT {
     }
 
     @Test
+    void warningExcusesOnlyItsOwnStep() {
+        Step second = step("secondConnection", List.of(Database.EAST, Release.COMMIT));
+        Step program = step("request", List.of(View.NONE), second, step("insert", List.of(Client.JDBC)));
+        Observation alone = runner.run(program::run, Mode.ALONE);
+        Function<String, Verdict> withoutRowOf = path -> new Oracle(
+                        program,
+                        mode -> mode == Mode.ALONE
+                                ? alone
+                                : new Observation(alone.aspects(), List.of("commits on a second connection"))
+                                        .keeping(Aspect.ROWS, row -> !row.contains(path)))
+                .judge(Mode.INITIATOR_COMMIT);
+
+        assertThat(withoutRowOf.apply("/1/").differences()).isEmpty();
+        assertThat(withoutRowOf.apply("/2/").differences())
+                .extracting(Difference::aspect)
+                .containsExactly(Aspect.ROWS);
+    }
+
+    @Test
     void dirtyPoolThreadAndCacheAreObserved() {
         Observation observation = runner.run(
                 w -> {
-                    w.readCached(Item.PLAIN, Lookup.CACHEABLE);
-                    w.jdbc(Client.JDBC).update("UPDATE stock SET amount = 1");
-                    w.jdbc(Client.JDBC).execute((Connection pooled) -> {
+                    w.caches.readCached(Item.PLAIN, Lookup.CACHEABLE);
+                    w.sql.jdbc(Client.JDBC).update("UPDATE stock SET history = 'changed'");
+                    w.entities.findProduct();
+                    w.sql.jdbc(Client.JDBC).update("UPDATE product SET history = 'changed'");
+                    w.caches.contents.visits(Item.JCACHE).clear();
+                    w.sql.jdbc(Client.JDBC).execute((Connection pooled) -> {
                         DataSourceUtils.getTargetConnection(pooled)
                                 .unwrap(Connection.class)
                                 .setReadOnly(true);
@@ -97,8 +150,13 @@ class GeneratedProgramsIT {
                 },
                 Mode.ALONE);
 
-        assertThat(List.of(Aspect.POOL, Aspect.THREAD, Aspect.CACHES))
+        assertThat(List.of(
+                        Aspect.POOL, Aspect.THREAD, Aspect.STALE_ENTRIES, Aspect.LOST_ENTRIES, Aspect.STALE_ENTITIES))
                 .allSatisfy(aspect -> assertThat(observation.get(aspect)).hasSize(1));
+    }
+
+    private static Step step(String name, List<Object> arguments, Step... body) {
+        return new Step(Step.operationNamed(name), arguments, List.of(body));
     }
 
     private static LongStream seeds() {

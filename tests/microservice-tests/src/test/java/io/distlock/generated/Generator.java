@@ -1,5 +1,7 @@
 package io.distlock.generated;
 
+import io.distlock.generated.Options.Ending;
+import io.distlock.generated.Options.Item;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,37 +13,40 @@ final class Generator {
 
     private static final int DEPTH_MAX = 4;
     private static final int ATTEMPTS_MAX = 30;
-    private static final List<List<String>> THEMES = List.of(
-            List.of("insert", "count", "increment"),
-            List.of("insert", "count", "failingStatement"),
-            List.of("count", "secondConnection"),
-            List.of("route", "insert", "count", "findAccount", "changeAccount"),
-            List.of("sessionSql", "withVariable", "insert"),
-            List.of("persist", "nextNumbers"),
-            List.of("findAccount", "changeAccount", "rejectedChange", "persist"),
-            List.of("updateCached", "readCached", "readConcurrently", "readBeforeOutcome"),
-            List.of("publish", "queue"));
+    private static final int FAVORITE_PERCENT = 80;
 
+    private final Integration integration;
     private final SplittableRandom random;
     private final int commonPercent;
     private final List<String> operations = new ArrayList<>();
+    private final List<Object> favorites = new ArrayList<>();
 
-    private Generator(long seed) {
+    private Generator(long seed, Integration integration) {
+        this.integration = integration;
         random = new SplittableRandom(seed);
         commonPercent = random.nextInt(30, 90);
-        operations.addAll(THEMES.get(Math.floorMod(seed, THEMES.size())));
-        random.ints(random.nextInt(3), 0, THEMES.size()).forEach(theme -> operations.addAll(THEMES.get(theme)));
+        List<Theme> themes = Theme.allOf(integration);
+        Theme main = themes.get(Math.floorMod(seed, themes.size()));
+        operations.addAll(main.operations());
+        random.ints(main.favorites().isEmpty() ? random.nextInt(3) : 0, 0, themes.size())
+                .forEach(theme -> operations.addAll(themes.get(theme).operations()));
+        favorites.addAll(main.favorites());
+        // Steps only interact if they use the same cache.
+        favorites.add(Item.values()[random.nextInt(Item.values().length)]);
+        if (integration == Integration.LOCAL && !favorites.contains(Ending.READ_ONLY)) {
+            // Any failed method rolls back the whole transaction, which leaves little to compare.
+            favorites.add(Ending.COMMIT);
+        }
     }
 
-    static Step program(long seed) {
-        Generator generator = new Generator(seed);
-        Position root = new Position(List.of());
+    static Step program(long seed, Integration integration) {
+        Generator generator = new Generator(seed, integration);
         return generator.filled(
                 Stream.generate(() -> generator.call("request"))
-                        .filter(root::allows)
+                        .filter(integration::allows)
                         .findFirst()
                         .orElseThrow(),
-                root);
+                new Position(List.of()));
     }
 
     /** An operation that is not allowed at its position gets a transaction around it, if that helps. */
@@ -51,31 +56,35 @@ final class Generator {
         List<Step> body = new ArrayList<>();
         block.body().forEach(step -> body.add(step.isBlock() ? filled(step, inside) : step));
         for (int i = body.size(); i < size; i++) {
-            boolean nests = random.nextInt(3) == 0;
+            boolean nests = inside.depth() < DEPTH_MAX && random.nextInt(3) == 0;
             Stream.generate(() -> call(nests ? "transaction" : operations.get(random.nextInt(operations.size()))))
                     .limit(ATTEMPTS_MAX)
-                    .map(step -> inside.allows(step) || nests
+                    .map(step -> integration.allows(step, inside) || nests
                             ? step
                             : call("transaction").withBody(List.of(step)))
-                    .filter(step -> inside.allows(step) && (!step.isBlock() || inside.depth() < DEPTH_MAX))
+                    .filter(step -> integration.allows(step, inside) && (!step.isBlock() || inside.depth() < DEPTH_MAX))
                     .findFirst()
                     .ifPresent(step -> body.add(step.isBlock() ? filled(step, inside) : step));
         }
         return block.withBody(body);
     }
 
-    /** Requests and transactions prefer the first constant of each argument, which is the most common in applications. */
     private Step call(String name) {
-        Method operation = Stream.of(Work.class.getDeclaredMethods())
-                .filter(method -> method.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        int percent = name.equals("transaction") || name.equals("request") ? commonPercent : 0;
+        Method operation = Step.operationNamed(name);
         List<Object> arguments = Stream.of(operation.getParameterTypes())
                 .filter(Class::isEnum)
-                .<Object[]>map(Class::getEnumConstants)
-                .map(values -> values[random.nextInt(100) < percent ? 0 : random.nextInt(values.length)])
+                .map(type -> argument(type, name.equals("transaction") || name.equals("request")))
                 .toList();
         return new Step(operation, arguments, List.of());
+    }
+
+    /** @param prefersFirst whether the first constant is by far the most common in applications */
+    private Object argument(Class<?> type, boolean prefersFirst) {
+        List<Object> favored = favorites.stream().filter(type::isInstance).toList();
+        if (!favored.isEmpty() && random.nextInt(100) < FAVORITE_PERCENT) {
+            return favored.get(random.nextInt(favored.size()));
+        }
+        Object[] values = type.getEnumConstants();
+        return values[prefersFirst && random.nextInt(100) < commonPercent ? 0 : random.nextInt(values.length)];
     }
 }

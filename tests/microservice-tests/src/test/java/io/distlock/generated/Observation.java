@@ -3,56 +3,82 @@ package io.distlock.generated;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What one run of a program did and left behind. */
 record Observation(Map<Aspect, List<String>> aspects, List<String> warnings) {
 
-    /** In the order of comparison, which begins with those that nothing excuses. */
     enum Aspect {
+        LEAKS,
         POOL,
         THREAD,
-        CACHES,
+        THREAD_LOCALS,
+        STALE_ENTRIES,
+        LOST_ENTRIES,
+        STALE_ENTITIES,
+        LOST_ENTITIES,
+        UNCOMMITTED_ENTITIES,
         REPEATED_IDS,
-        NEXT_REQUEST,
         EXCEPTION,
         STALE_READS,
+        NEXT_REQUEST,
         ROWS,
         RESULTS,
-        CALLBACKS
+        CALLBACKS,
+        CALLBACK_ORDER
     }
+
+    /** A correct run has entries only for these. */
+    private static final Set<Aspect> EFFECTS =
+            Set.of(Aspect.NEXT_REQUEST, Aspect.ROWS, Aspect.RESULTS, Aspect.CALLBACKS);
+
+    /** Their entries name steps. Nothing excuses a difference in the other aspects, except that a rejection is an exception. */
+    private static final Set<Aspect> OF_STEPS =
+            Set.of(Aspect.STALE_READS, Aspect.ROWS, Aspect.RESULTS, Aspect.CALLBACKS);
 
     List<String> get(Aspect aspect) {
         return aspects.getOrDefault(aspect, List.of());
     }
 
+    boolean hasFailed() {
+        return !get(Aspect.EXCEPTION).isEmpty();
+    }
+
     boolean isCorrect() {
-        return Stream.of(
-                        Aspect.POOL,
-                        Aspect.THREAD,
-                        Aspect.CACHES,
-                        Aspect.REPEATED_IDS,
-                        Aspect.EXCEPTION,
-                        Aspect.STALE_READS)
-                .allMatch(aspect -> get(aspect).isEmpty());
+        return Stream.of(Aspect.values())
+                .allMatch(aspect -> EFFECTS.contains(aspect) || get(aspect).isEmpty());
+    }
+
+    Observation with(Aspect aspect, List<String> entries) {
+        Map<Aspect, List<String>> changed = new EnumMap<>(aspects);
+        changed.put(aspect, entries);
+        return new Observation(changed, warnings);
+    }
+
+    Observation keeping(Aspect aspect, Predicate<String> entries) {
+        return with(aspect, get(aspect).stream().filter(entries).toList());
+    }
+
+    /** Removes the entries that name one of these steps. */
+    Observation without(List<Place> places) {
+        Observation rest = this;
+        for (Aspect aspect : OF_STEPS) {
+            rest = rest.keeping(aspect, entry -> places.stream().noneMatch(place -> place.isNamedIn(entry)));
+        }
+        return rest;
     }
 
     /** What a distributed rollback makes of this run: only independent work commits. */
     Observation rolledBack() {
-        Map<Aspect, List<String>> expected = new EnumMap<>(aspects);
-        expected.put(
-                Aspect.ROWS,
-                get(Aspect.ROWS).stream()
-                        .filter(row -> row.contains(Work.INDEPENDENT))
-                        .toList());
-        expected.put(
-                Aspect.CALLBACKS,
-                get(Aspect.CALLBACKS).stream()
-                        .map(callback -> callback.contains(Work.INDEPENDENT)
-                                ? callback
-                                : callback.replace("committed", "rolled back"))
-                        .sorted()
-                        .toList());
-        return new Observation(expected, warnings);
+        return keeping(Aspect.ROWS, row -> row.contains(Journal.INDEPENDENT))
+                .with(
+                        Aspect.CALLBACKS,
+                        get(Aspect.CALLBACKS).stream()
+                                .map(callback -> callback.contains(Journal.INDEPENDENT)
+                                        ? callback
+                                        : callback.replace("committed", "rolled back"))
+                                .toList());
     }
 }

@@ -71,15 +71,22 @@ final class Options {
         UUID
     }
 
+    /** What changes in an entity of the second-level cache. */
+    enum Part {
+        ENTITY,
+        COLLECTION
+    }
+
     enum Incrementer {
         BEAN,
         OWN
     }
 
-    /** A row of stock, and the kind of cache that holds its amount. */
+    /** A row of stock, and the kind of cache that holds it. */
     enum Item {
         PLAIN,
-        TRANSACTION_AWARE
+        TRANSACTION_AWARE,
+        JCACHE
     }
 
     enum Update {
@@ -87,6 +94,7 @@ final class Options {
         EVICT_TRANSACTIONAL,
         EVICT_BEFORE,
         EVICT_ALL,
+        EVICT_PROGRAMMATICALLY,
         PUT,
         PUT_TRANSACTIONAL,
         CACHING
@@ -94,7 +102,9 @@ final class Options {
 
     enum Lookup {
         CACHEABLE,
-        SYNCHRONIZED
+        SYNCHRONIZED,
+        LOADER,
+        CACHE_ASIDE
     }
 
     enum Listener {

@@ -1,10 +1,10 @@
 package io.distlock.generated;
 
-import io.distlock.devservers.DatabaseServer;
 import io.distlock.generated.Options.Client;
 import io.distlock.generated.Options.Database;
 import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Ids;
+import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Sql;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.springframework.transaction.annotation.Propagation;
 
 /**
- * Decides which steps may appear at a position of a program.
+ * The surroundings of a step, which decide whether it is correct without distlock.
  *
  * @param blocks the enclosing steps, innermost first
  */
@@ -28,13 +28,7 @@ record Position(List<Step> blocks) {
         return blocks.size();
     }
 
-    boolean allows(Step step) {
-        return isCorrectAlone(step)
-                && !isDocumentedLimit(step)
-                && step.body().stream().allMatch(enter(step)::allows);
-    }
-
-    private boolean isCorrectAlone(Step step) {
+    boolean isCorrectAlone(Step step) {
         if (step.hasAny(Client.RAW_POOL)
                 ? isIn("transaction") && !isUnder(Manager.POOL)
                 : isUnder(Manager.POOL) && !step.is("transaction")) {
@@ -46,7 +40,7 @@ record Position(List<Step> blocks) {
             case "transaction" -> mayBegin(step);
             case "insert", "sessionSql" -> mayWrite() && !(step.hasAny(Sql.FAILING) && hasTransaction());
             // A second independent transaction would wait for the row lock of the first.
-            case "increment" -> mayWrite() && suspensions() < 2;
+            case "updateRow" -> mayWrite() && suspensions() < 2;
             case "failingStatement" -> !hasTransaction();
             case "withVariable" -> hasTransaction() && !isIn("withVariable") && !isUnder(View.TENANT);
             case "route" -> !isIn("transaction") && isUnder(View.NONE) && !step.hasAny(Database.MANUAL);
@@ -54,38 +48,19 @@ record Position(List<Step> blocks) {
             case "nextNumbers" -> mayWrite() && !isIn("route");
             case "findAccount" -> mayUseJpa;
             case "changeAccount" -> mayPersist;
+            case "updateAccount" -> mayWrite() && !step.hasAny(Client.RAW_POOL);
+            // The second-level cache does not distinguish routes.
+            case "findProduct" -> mayUseJpa && !isIn("route");
+            case "changeProduct" -> mayPersist && !isIn("route");
             case "rejectedChange", "readConcurrently", "readBeforeOutcome" -> !isIn("transaction");
             case "updateCached" -> mayWrite() && mayUseJpa && !isIn("route");
             case "readCached" -> !isIn("route");
-            case "publish", "queue" ->
+            // A transaction-aware cache would discard the attempt with a rollback.
+            case "countAttempt" -> !step.hasAny(Item.TRANSACTION_AWARE);
+            case "publish", "queue", "register", "mailAfterCommit" ->
                 step.hasAny(Listener.PERSISTS_BEFORE_COMMIT) ? mayPersist : hasTransaction() && mayWrite();
             default -> true;
         };
-    }
-
-    /** Differences that the manual states, and that distlock does not report. */
-    private boolean isDocumentedLimit(Step step) {
-        // Independent work neither sees nor changes the rows of the branch.
-        if (step.is("findAccount", "changeAccount", "updateCached", "readCached") && suspensions() > 0) {
-            return true;
-        }
-        // Alone, a scope without a transaction can return outdated results from its session's cache.
-        if ((step.is("findAccount") || (step.is("count") && step.hasAny(Client.MYBATIS)))
-                && isIn("transaction")
-                && !hasTransaction()) {
-            return true;
-        }
-        // After-callbacks run later, when the route has been reset.
-        if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && isIn("route")) {
-            return true;
-        }
-
-        // A called service cannot detect auto-committed statements that bypass the DataSource bean.
-        if (step.hasAny(Client.RAW_POOL) && !hasTransaction()) {
-            return true;
-        }
-        // Behind a pooler, a connection is not a session.
-        return DatabaseServer.isPooled() && (step.is("sessionSql", "withVariable") || step.hasAny(View.TENANT));
     }
 
     private boolean mayBegin(Step step) {
@@ -107,7 +82,7 @@ record Position(List<Step> blocks) {
                 : !step.hasAny(Propagation.MANDATORY);
     }
 
-    private boolean hasTransaction() {
+    boolean hasTransaction() {
         return sinceSuspension()
                 .anyMatch(block -> block.hasAny(Propagation.REQUIRED, Propagation.REQUIRES_NEW, Propagation.NESTED));
     }
@@ -121,15 +96,15 @@ record Position(List<Step> blocks) {
                 .limit(blocks.stream().takeWhile(block -> !suspends(block)).count() + 1);
     }
 
-    private long suspensions() {
+    long suspensions() {
         return blocks.stream().filter(Position::suspends).count();
     }
 
-    private boolean isIn(String operation) {
+    boolean isIn(String operation) {
         return blocks.stream().anyMatch(block -> block.is(operation));
     }
 
-    private boolean isUnder(Object... arguments) {
+    boolean isUnder(Object... arguments) {
         return blocks.stream().anyMatch(block -> block.hasAny(arguments));
     }
 

@@ -7,7 +7,6 @@ import io.distlock.devservers.FreePorts;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Client;
 import io.distlock.generated.Options.Ending;
-import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Phase;
@@ -18,10 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.cache.Cache;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs a program, observes its effects, and restores the initial state. Confined to the test's thread. */
 final class Runner implements AutoCloseable {
@@ -29,6 +27,7 @@ final class Runner implements AutoCloseable {
     private final Application alone;
     private final Application service;
     private final Application caller;
+    private final Application local;
     private final Warnings warnings;
 
     Runner(DatabaseServer server) {
@@ -36,24 +35,33 @@ final class Runner implements AutoCloseable {
         alone = Application.withoutDistlock(server);
         service = Application.service(server, callerPort);
         caller = Application.caller(server, callerPort, service);
-        warnings = new Warnings(service.context.getBeanFactory());
+        local = Application.local(server);
+        warnings = new Warnings();
     }
 
     Observation run(Consumer<Work> program, Mode mode) {
-        Application application = mode == Mode.ALONE ? alone : service;
+        Application application = applicationOf(mode);
         Work work = new Work(application.context);
-        Map<Aspect, List<String>> seen = new EnumMap<>(Aspect.class);
-        warnings.take();
+        SpringCaches caches = work.caches.contents;
+        EntityCache entityCache = new EntityCache(application.context);
+        caches.reset();
+        entityCache.reset();
+        warnings.take(application.context.getBeanFactory());
 
-        seen.put(Aspect.EXCEPTION, failureOf(() -> execute(() -> program.accept(work), work, mode, application)));
+        List<String> failure = failureOf(() -> execute(() -> program.accept(work), work, mode));
+        List<String> leaks = mode.isLocal() ? application.takeLeakedConnections() : List.of();
         application.awaitIdle();
 
-        List<String> logged = warnings.take();
-        seen.put(Aspect.RESULTS, work.results);
-        seen.put(Aspect.STALE_READS, work.staleReads);
-        seen.put(Aspect.CALLBACKS, work.callbacks.stream().sorted().toList());
+        List<String> logged = warnings.take(application.context.getBeanFactory());
+        Map<Aspect, List<String>> seen = new EnumMap<>(Aspect.class);
+        Stream.of(Aspect.values()).forEach(aspect -> seen.put(aspect, work.journal.get(aspect)));
+        seen.put(Aspect.EXCEPTION, failure);
+        seen.put(Aspect.LEAKS, leaks);
         seen.put(Aspect.POOL, application.databases().takeDirtySessions());
-        seen.put(Aspect.CACHES, takeStaleEntries(application.context));
+        seen.put(Aspect.STALE_ENTRIES, caches.stale());
+        seen.put(Aspect.LOST_ENTRIES, caches.lost());
+        seen.put(Aspect.STALE_ENTITIES, entityCache.stale());
+        seen.put(Aspect.LOST_ENTITIES, entityCache.lost());
         seen.put(
                 Aspect.ROWS,
                 application.databases().takeRows().stream().sorted().toList());
@@ -61,13 +69,26 @@ final class Runner implements AutoCloseable {
         return new Observation(seen, logged);
     }
 
+    List<String> beanFields(Mode mode, Class<?> excluded) {
+        return BeanFields.of(applicationOf(mode).context.getBeanFactory(), excluded);
+    }
+
     @Override
     public void close() {
         warnings.close();
-        List.of(caller, service, alone).forEach(Application::close);
+        List.of(local, caller, service, alone).forEach(Application::close);
     }
 
-    private void execute(Runnable program, Work work, Mode mode, Application application) {
+    private Application applicationOf(Mode mode) {
+        return switch (mode) {
+            case ALONE, ENCLOSED -> alone;
+            case LOCAL_COMMIT, LOCAL_ROLLBACK -> local;
+            default -> service;
+        };
+    }
+
+    private void execute(Runnable program, Work work, Mode mode) {
+        Application application = applicationOf(mode);
         Consumer<Runnable> untilOutcome = code -> {
             code.run();
             if (work.readsBeforeOutcome()) {
@@ -79,11 +100,16 @@ final class Runner implements AutoCloseable {
         };
         if (mode.isCall()) {
             caller.distributed(() -> untilOutcome.accept(() -> service.handle(caller, program)));
-        } else {
-            work.setBoundary(
-                    mode.isInitiator() ? body -> service.distributed(() -> untilOutcome.accept(body)) : untilOutcome);
-            application.handle(alone, program);
+            return;
         }
+        TransactionTemplate enclosing = work.template(Manager.JPA, Propagation.REQUIRED);
+        work.setBoundary(
+                switch (mode) {
+                    case ALONE, UNANNOTATED -> untilOutcome;
+                    case ENCLOSED -> body -> enclosing.executeWithoutResult(status -> untilOutcome.accept(body));
+                    default -> body -> application.distributed(() -> untilOutcome.accept(body));
+                });
+        application.handle(alone, program);
     }
 
     private void observeNextRequest(Application application, Work earlier, Map<Aspect, List<String>> seen) {
@@ -91,19 +117,22 @@ final class Runner implements AutoCloseable {
         List<String> effects = new ArrayList<>(failureOf(() -> application.handle(alone, () -> {
             seen.put(Aspect.THREAD, takeThreadState());
             next.transaction(Manager.JPA, Propagation.REQUIRED, Ending.COMMIT, () -> {
-                next.insert(Client.MYBATIS);
-                next.queue(Phase.AFTER_COMMIT);
+                next.sql.insert(Client.MYBATIS);
+                next.callbacks.queue(Phase.AFTER_COMMIT);
             });
             next.transaction(Manager.JPA, Propagation.REQUIRED, Ending.EXCEPTION, () -> {
-                next.insert(Client.JDBC);
-                next.publish(Listener.OBSERVES);
-                earlier.allocations.forEach(allocation -> allocation.accept(next));
+                next.sql.insert(Client.JDBC);
+                next.callbacks.publish(Listener.OBSERVES);
+                earlier.entities.allocations.forEach(allocation -> allocation.accept(next.entities));
             });
         })));
-        Stream.of(next.results, next.callbacks, application.databases().takeRows())
+        Stream.of(
+                        next.journal.get(Aspect.RESULTS),
+                        next.journal.get(Aspect.CALLBACKS),
+                        application.databases().takeRows())
                 .forEach(effects::addAll);
-        seen.put(Aspect.NEXT_REQUEST, effects.stream().sorted().toList());
-        List<String> ids = Stream.concat(earlier.issuedIds.stream(), next.issuedIds.stream())
+        seen.put(Aspect.NEXT_REQUEST, effects);
+        List<String> ids = Stream.concat(earlier.entities.issuedIds.stream(), next.entities.issuedIds.stream())
                 .toList();
         seen.put(
                 Aspect.REPEATED_IDS,
@@ -129,20 +158,11 @@ final class Runner implements AutoCloseable {
         if (Callbacks.removeQueue()) {
             state.add("thread-local queue");
         }
-        return state;
-    }
-
-    private static List<String> takeStaleEntries(BeanFactory beans) {
-        List<String> stale = new ArrayList<>();
-        for (Item item : Item.values()) {
-            Cache cache = Beans.cache(beans, item);
-            Integer cached = cache.get(item, Integer.class);
-            if (cached != null && cached != beans.getBean(Stock.class).stored(item)) {
-                stale.add("%s has the stale amount %d".formatted(item, cached));
-            }
-            cache.clear();
+        if (Tenant.isSet()) {
+            state.add("tenant");
+            Tenant.clear();
         }
-        return stale;
+        return state;
     }
 
     /** Returns the chain of causes, unless the failure is the intended rollback. */

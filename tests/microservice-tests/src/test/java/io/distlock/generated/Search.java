@@ -3,11 +3,12 @@ package io.distlock.generated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.generated.Observation.Aspect;
+import io.distlock.generated.Verdict.Difference;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -16,12 +17,14 @@ import java.util.function.Consumer;
 /** Checks programs in every mode, and collects the distinct failures in shrunk form. Confined to the test's thread. */
 final class Search {
 
-    record Failure(long seed, Mode mode, Step program, Verdict.Different difference) {
+    record Failure(long seed, Mode mode, Step program, Difference difference) {
 
         /** Whether a program with this symptom has all steps of this failure, and therefore probably the same cause. */
-        boolean explains(Step other, Aspect aspect) {
-            return aspect == difference.aspect()
-                    && program.flattened().allMatch(step -> other.flattened().anyMatch(step::isSimplificationOf));
+        boolean explains(Failure other) {
+            return other.difference.aspect() == difference.aspect()
+                    && other.mode.isLocal() == mode.isLocal()
+                    && program.flattened()
+                            .allMatch(step -> other.program.flattened().anyMatch(step::isSimplificationOf));
         }
 
         @Override
@@ -51,33 +54,30 @@ final class Search {
         this.listener = listener;
     }
 
-    void check(long seed) {
-        Step program = Generator.program(seed);
+    void check(long seed, Integration integration) {
+        Step program = Generator.program(seed, integration);
         programs++;
-        Observation alone = runner.apply(program, Mode.ALONE);
-        assertThat(alone.get(Aspect.EXCEPTION))
+        Oracle oracle = oracleOf(program);
+        assertThat(oracle.alone().get(Aspect.EXCEPTION))
                 .as("alone:%n%s", program.toJava())
                 .isEmpty();
         // Whether a program leaves its own cache stale depends on the order of its steps, which only a run shows.
-        if (!alone.isCorrect()) {
+        if (!oracle.alone().isCorrect()) {
             discarded++;
             return;
         }
         boolean allEqual = true;
-        for (Mode mode : EnumSet.complementOf(EnumSet.of(Mode.ALONE))) {
-            Verdict verdict = Verdict.of(program, mode, alone, runner.apply(program, mode));
-            allEqual &= verdict instanceof Verdict.Equal;
-            runs.merge(
-                    verdict instanceof Verdict.Excused excused
-                            ? "Excused by " + excused.excuse()
-                            : verdict.getClass().getSimpleName(),
-                    1,
-                    Integer::sum);
-            if (verdict instanceof Verdict.Different different
-                    && failures.stream().noneMatch(known -> known.explains(program, different.aspect()))) {
-                Failure failure = shrink(new Failure(seed, mode, program, different));
-                failures.add(failure);
-                listener.accept(failure);
+        for (Mode mode : integration.modes()) {
+            Verdict verdict = oracle.judge(mode);
+            allEqual &= verdict.isEqual();
+            count(verdict);
+            for (Difference difference : verdict.differences()) {
+                Failure found = new Failure(seed, mode, program, difference);
+                if (failures.stream().noneMatch(known -> known.explains(found))) {
+                    Failure shrunk = shrink(found, integration);
+                    failures.add(shrunk);
+                    listener.accept(shrunk);
+                }
             }
         }
         equal += allEqual ? 1 : 0;
@@ -96,19 +96,35 @@ final class Search {
                 .formatted(programs, equal, discarded, runs);
     }
 
-    private Failure shrink(Failure original) {
-        AtomicReference<Verdict.Different> last = new AtomicReference<>(original.difference());
+    private Oracle oracleOf(Step program) {
+        return new Oracle(program, mode -> runner.apply(program, mode));
+    }
+
+    private void count(Verdict verdict) {
+        if (verdict.isEqual()) {
+            runs.merge("Equal", 1, Integer::sum);
+        } else if (verdict.differences().isEmpty()) {
+            verdict.excuses().forEach(excuse -> runs.merge("Excused by " + excuse, 1, Integer::sum));
+        } else {
+            runs.merge("Different", 1, Integer::sum);
+        }
+    }
+
+    private Failure shrink(Failure original, Integration integration) {
+        AtomicReference<Difference> last = new AtomicReference<>(original.difference());
         Mode mode = original.mode();
         Step smallest = Shrinker.shrink(original.program(), program -> {
-            Observation alone = runner.apply(program, Mode.ALONE);
-            if (alone.isCorrect()
-                    && Verdict.of(program, mode, alone, runner.apply(program, mode))
-                            instanceof Verdict.Different different
-                    && different.aspect() == original.difference().aspect()) {
-                last.set(different);
-                return true;
-            }
-            return false;
+            Optional<Difference> same = Optional.of(program)
+                    .filter(integration::allows)
+                    .map(this::oracleOf)
+                    .filter(oracle -> oracle.alone().isCorrect())
+                    .stream()
+                    .flatMap(oracle -> oracle.judge(mode).differences().stream())
+                    .filter(difference ->
+                            difference.aspect() == original.difference().aspect())
+                    .findFirst();
+            same.ifPresent(last::set);
+            return same.isPresent();
         });
         return new Failure(original.seed(), mode, smallest, Objects.requireNonNull(last.get()));
     }

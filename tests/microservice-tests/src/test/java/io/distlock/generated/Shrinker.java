@@ -14,7 +14,6 @@ final class Shrinker {
 
     static Step shrink(Step program, Predicate<Step> fails) {
         return variants(program).stream()
-                .filter(new Position(List.of())::allows)
                 .sorted(Comparator.comparingLong(variant -> variant.flattened().count()))
                 .filter(fails)
                 .findFirst()

@@ -1,16 +1,27 @@
 package io.distlock.generated;
 
+import io.distlock.generated.Options.Ending;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.springframework.util.ReflectionUtils;
 
-/** One call of a method of {@link Work}. If that method takes a {@code Runnable}, it runs the body. */
+/** One call of a method of {@link Work} or of one of its parts. If that method takes a {@code Runnable}, it runs the body. */
 record Step(Method operation, List<Object> arguments, List<Step> body) {
+
+    static Method operationNamed(String name) {
+        return Stream.of(Work.class, SqlWork.class, EntityWork.class, CacheWork.class, CallbackWork.class)
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .filter(method -> method.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
 
     String name() {
         return operation.getName();
@@ -22,6 +33,14 @@ record Step(Method operation, List<Object> arguments, List<Step> body) {
 
     boolean hasAny(Object... values) {
         return Stream.of(values).anyMatch(arguments::contains);
+    }
+
+    boolean rollsBack() {
+        return hasAny(Ending.EXCEPTION, Ending.ROLLBACK_ONLY, Ending.FAILING_STATEMENT);
+    }
+
+    boolean usesEntity() {
+        return is("findAccount", "changeAccount", "findProduct", "changeProduct");
     }
 
     boolean isBlock() {
@@ -49,14 +68,21 @@ record Step(Method operation, List<Object> arguments, List<Step> body) {
     void run(Work work) {
         List<Object> all = new ArrayList<>(arguments);
         if (isBlock()) {
-            all.add((Runnable) () -> body.forEach(step -> step.run(work)));
+            String path = work.journal.path;
+            all.add((Runnable) () -> IntStream.range(0, body.size())
+                    .forEach(i ->
+                            work.step(Place.child(path, i), () -> body.get(i).run(work))));
         }
         ReflectionUtils.makeAccessible(operation);
-        ReflectionUtils.invokeMethod(operation, work, all.toArray());
+        ReflectionUtils.invokeMethod(
+                operation,
+                part().map(field -> ReflectionUtils.getField(field, work)).orElse(work),
+                all.toArray());
     }
 
     String toJava() {
-        StringJoiner call = new StringJoiner(", ", "w." + name() + "(", ");\n");
+        StringJoiner call = new StringJoiner(
+                ", ", "w." + part().map(field -> field.getName() + ".").orElse("") + name() + "(", ");\n");
         arguments.forEach(value -> call.add(value.getClass().getSimpleName() + "." + value));
         if (isBlock()) {
             call.add("() -> {\n"
@@ -66,5 +92,13 @@ record Step(Method operation, List<Object> arguments, List<Step> body) {
                             .indent(4) + "}");
         }
         return call.toString();
+    }
+
+    /** The field of {@link Work} that has this operation. */
+    private Optional<Field> part() {
+        Optional<Field> part =
+                Optional.ofNullable(ReflectionUtils.findField(Work.class, null, operation.getDeclaringClass()));
+        part.ifPresent(ReflectionUtils::makeAccessible);
+        return part;
     }
 }

@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A service with every cache annotation. */
-@CacheConfig(cacheNames = Stock.CACHE, cacheResolver = "cacheOfItem")
+@CacheConfig(cacheNames = Stock.CACHE, cacheResolver = "cacheOfItem", keyGenerator = "itemAsKey")
 class Stock {
 
     static final String CACHE = "stock";
@@ -22,60 +22,61 @@ class Stock {
         this.jdbc = jdbc;
     }
 
-    public int stored(Item item) {
+    public String stored(Item item) {
         return Objects.requireNonNull(
-                jdbc.queryForObject("SELECT amount FROM stock WHERE name = ?", Integer.class, item.name()));
+                jdbc.queryForObject("SELECT history FROM stock WHERE name = ?", String.class, item.name()));
     }
 
     @Cacheable
-    public int cached(Item item) {
+    public String cached(Item item) {
         return stored(item);
     }
 
     @Cacheable(sync = true)
-    public int cachedSynchronized(Item item) {
+    public String cachedSynchronized(Item item) {
         return stored(item);
     }
 
     @CacheEvict
-    public int evict(Item item) {
-        return add(item);
+    public String evict(Item item, String label) {
+        return append(item, label);
     }
 
     @CacheEvict
     @Transactional
-    public int evictTransactional(Item item) {
-        return add(item);
+    public String evictTransactional(Item item, String label) {
+        return append(item, label);
     }
 
     @CacheEvict(beforeInvocation = true)
-    public int evictBefore(Item item) {
-        return add(item);
+    public String evictBefore(Item item, String label) {
+        return append(item, label);
     }
 
     @CacheEvict(allEntries = true)
-    public int evictAll(Item item) {
-        return add(item);
+    public String evictAll(Item item, String label) {
+        return append(item, label);
     }
 
     @CachePut
-    public int put(Item item) {
-        return add(item);
+    public String put(Item item, String label) {
+        return append(item, label);
     }
 
     @CachePut
     @Transactional
-    public int putTransactional(Item item) {
-        return add(item);
+    public String putTransactional(Item item, String label) {
+        return append(item, label);
     }
 
     @Caching(evict = @CacheEvict(beforeInvocation = true), put = @CachePut)
-    public int caching(Item item) {
-        return add(item);
+    public String caching(Item item, String label) {
+        return append(item, label);
     }
 
-    private int add(Item item) {
-        jdbc.update("UPDATE stock SET amount = amount + 1 WHERE name = ?", item.name());
+    public String append(Item item, String label) {
+        jdbc.update(
+                "UPDATE stock SET history = concat(history, ?) WHERE name = ?", label + Journal.SEPARATOR, item.name());
         return stored(item);
     }
 }

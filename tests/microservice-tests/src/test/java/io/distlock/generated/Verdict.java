@@ -2,32 +2,19 @@ package io.distlock.generated;
 
 import io.distlock.generated.Observation.Aspect;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
-/** The result of comparing a run with the run alone. */
-sealed interface Verdict {
+/**
+ * The result of comparing a run with the runs without distlock.
+ *
+ * @param excuses those that the run needed
+ * @param differences those that remain
+ */
+record Verdict(Set<Excuse> excuses, List<Difference> differences) {
 
-    record Equal() implements Verdict {}
+    record Difference(Aspect aspect, List<String> expected, Observation actual) {}
 
-    record Excused(Excuse excuse) implements Verdict {}
-
-    record Different(Aspect aspect, List<String> expected, Observation actual) implements Verdict {}
-
-    static Verdict of(Step program, Mode mode, Observation alone, Observation actual) {
-        Observation expected = mode.rollsBack() ? alone.rolledBack() : alone;
-        for (Aspect aspect : Aspect.values()) {
-            if (!expected.get(aspect).equals(actual.get(aspect))) {
-                Optional<Excuse> excuse =
-                        switch (aspect) {
-                            case POOL, THREAD, CACHES, REPEATED_IDS, NEXT_REQUEST -> Optional.empty();
-                            case EXCEPTION -> Excuse.rejection(program, actual);
-                            case STALE_READS, ROWS, RESULTS, CALLBACKS -> Excuse.warning(program, actual);
-                        };
-                return excuse.isPresent() && mode != Mode.UNANNOTATED
-                        ? new Excused(excuse.get())
-                        : new Different(aspect, expected.get(aspect), actual);
-            }
-        }
-        return new Equal();
+    boolean isEqual() {
+        return excuses.isEmpty() && differences.isEmpty();
     }
 }

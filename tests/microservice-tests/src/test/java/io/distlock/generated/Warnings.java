@@ -18,6 +18,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ReflectionUtils;
@@ -30,10 +32,8 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseabl
             .toList();
     private final List<Runnable> restoring = new ArrayList<>();
     private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-    private final ConfigurableListableBeanFactory beans;
 
-    Warnings(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
+    Warnings() {
         start();
         for (Logger logger : loggers) {
             Level level = logger.getLevel();
@@ -48,8 +48,8 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseabl
         }
     }
 
-    /** Returns the warnings since the last call, and makes each {@link StrictMode} forget that it has logged them. */
-    List<String> take() {
+    /** Returns the warnings since the last call, and makes each {@link StrictMode} of the application forget that it has logged them. */
+    List<String> take(ConfigurableListableBeanFactory beans) {
         List<String> taken = new ArrayList<>();
         if (messages.drainTo(taken) > 0) {
             Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -76,6 +76,11 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseabl
         if (object instanceof StrictMode
                 && ReflectionTestUtils.getField(object, "reported") instanceof Set<?> reported) {
             reported.clear();
+        } else if (object instanceof Advised proxy) {
+            Stream.of(proxy.getAdvisors()).forEach(advisor -> forget(advisor.getAdvice(), visited));
+            if (proxy.getTargetSource() instanceof SingletonTargetSource source) {
+                forget(source.getTarget(), visited);
+            }
         } else if (object instanceof Optional<?> optional) {
             forget(optional.orElse(null), visited);
         } else if (object instanceof Map<?, ?> map) {

@@ -1,0 +1,85 @@
+package io.distlock.generated;
+
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.generated.Options.Client;
+import io.distlock.generated.Options.Listener;
+import io.distlock.generated.Options.Manager;
+import io.distlock.generated.Options.View;
+import java.util.List;
+import org.springframework.transaction.annotation.Propagation;
+
+/** How the database joins a distributed transaction. Each way has its own programs, which avoid the limits that its manual states. */
+enum Integration {
+    JOINED,
+    LOCAL;
+
+    List<Mode> modes() {
+        return this == LOCAL
+                ? List.of(Mode.LOCAL_COMMIT, Mode.LOCAL_ROLLBACK)
+                : List.of(
+                        Mode.UNANNOTATED,
+                        Mode.INITIATOR_COMMIT,
+                        Mode.INITIATOR_ROLLBACK,
+                        Mode.CALL_COMMIT,
+                        Mode.CALL_ROLLBACK);
+    }
+
+    boolean allows(Step program) {
+        return allows(program, new Position(List.of()));
+    }
+
+    boolean allows(Step step, Position position) {
+        return position.isCorrectAlone(step)
+                && !isCommonLimit(step, position)
+                && !(this == LOCAL && isLocalLimit(step, position))
+                && step.body().stream().allMatch(inner -> allows(inner, position.enter(step)));
+    }
+
+    /** Differences that distlock does not report. */
+    private static boolean isCommonLimit(Step step, Position position) {
+        // Independent work neither sees nor changes the rows of the branch.
+        if ((step.usesEntity() || step.is("updateAccount", "updateCached", "readCached"))
+                && position.suspensions() > 0) {
+            return true;
+        }
+        // Alone, a scope without a transaction can return outdated results from its session's cache.
+        if ((step.usesEntity() || (step.is("select") && step.hasAny(Client.MYBATIS)))
+                && position.isIn("transaction")
+                && !position.hasTransaction()) {
+            return true;
+        }
+        // After-callbacks run later, when the route has been reset.
+        if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && position.isIn("route")) {
+            return true;
+        }
+        // A called service cannot detect auto-committed statements that bypass the DataSource bean.
+        if (step.hasAny(Client.RAW_POOL) && !position.hasTransaction()) {
+            return true;
+        }
+        // Behind a pooler, a connection is not a session.
+        return DatabaseServer.isPooled() && (step.is("sessionSql", "withVariable") || step.hasAny(View.TENANT));
+    }
+
+    private static boolean isLocalLimit(Step step, Position position) {
+        // Only one database can participate, on one connection.
+        if (step.is("route", "secondConnection") || step.hasAny(Manager.POOL, View.TENANT)) {
+            return true;
+        }
+        // JPA is rejected outside a local transaction.
+        if (step.usesEntity() && !position.hasTransaction()) {
+            return true;
+        }
+        // SQL does not update loaded entities, and only the method of a JDBC manager warns of that.
+        if (step.is("updateAccount") && !position.isUnder(Manager.JDBC)) {
+            return true;
+        }
+        // MyBatis has one session cache, as inside one enclosing transaction. There, a second manager would get its
+        // own.
+        if (step.is("select") && step.hasAny(Client.MYBATIS) && position.isUnder(Manager.JDBC, Manager.OWN_JDBC)) {
+            return true;
+        }
+        // As inside one enclosing transaction, these fail to begin.
+        return step.hasAny(Propagation.NEVER)
+                || (step.hasAny(Propagation.NESTED) && step.hasAny(Manager.JPA, Manager.OWN_JPA));
+    }
+}
