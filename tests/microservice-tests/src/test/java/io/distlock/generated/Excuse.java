@@ -27,8 +27,7 @@ enum Excuse {
     SHARED_ROLLBACK("would also undo the work of another connection"),
     /** As in one enclosing transaction, the local mode cannot undo a single method. */
     FAILED_METHOD("Local transaction of .* was rolled back|already marked as rollback-only"),
-    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread"),
-    INSIDE_OWN_TRANSACTION("cannot join inside a transaction whose manager is not a bean");
+    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread");
 
     private final Pattern message;
 
@@ -38,8 +37,7 @@ enum Excuse {
 
     boolean isRejection() {
         return switch (this) {
-            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC, INSIDE_OWN_TRANSACTION ->
-                true;
+            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC -> true;
             default -> false;
         };
     }
@@ -63,7 +61,7 @@ enum Excuse {
     boolean isAbout(Place place) {
         Step step = place.step();
         return switch (this) {
-            case OWN_MANAGER, OWN_TRANSACTION, INSIDE_OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
+            case OWN_MANAGER, OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
             case SECOND_COMMIT -> step.hasAny(Release.COMMIT, Release.AUTO_COMMIT);
             case CLOSED_WITHOUT_COMMIT -> step.hasAny(Release.NOTHING);
             case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange");

@@ -78,6 +78,11 @@ enum Integration {
         if (step.is("select") && step.hasAny(Client.MYBATIS) && position.isUnder(Manager.JDBC, Manager.OWN_JDBC)) {
             return true;
         }
+        // A JPA method cannot follow, and Spring does not release an open-in-view session's connection when it fails to
+        // begin.
+        if (step.hasAny(Manager.JDBC) && position.blocks().stream().anyMatch(block -> block.hasAny(View.OPEN))) {
+            return true;
+        }
         // As inside one enclosing transaction, these fail to begin.
         return step.hasAny(Propagation.NEVER)
                 || (step.hasAny(Propagation.NESTED) && step.hasAny(Manager.JPA, Manager.OWN_JPA));

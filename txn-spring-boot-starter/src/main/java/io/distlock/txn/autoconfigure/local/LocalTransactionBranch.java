@@ -168,10 +168,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                                         distributed.transaction().id()));
             default -> {
                 if (real == null && shared.isInUnobservedTransaction()) {
-                    if (definition.isReadOnly()) {
-                        return manager.delegate().getTransaction(definition);
+                    if (!definition.isReadOnly()) {
+                        warnOfUnobservedTransaction();
                     }
-                    warnOfUnobservedTransaction();
+                    return manager.delegate().getTransaction(definition);
                 }
                 if (!caller.isJdbc() && !definition.isReadOnly()) {
                     shared.requireNoSavepoint();
@@ -245,13 +245,13 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                         "Let its exception end the distributed transaction, or call them after the NESTED method has returned.");
     }
 
-    /** The end of the enclosing transaction unbinds the one that begins here. */
+    /** The method cannot join, because the end of the enclosing transaction would unbind one that begins here. */
     private void warnOfUnobservedTransaction() {
         manager.lenient()
                 .report(
                         LogFactory.getLog(LocalTransactionBranch.class),
-                        ("A method of '%s' joins a distributed transaction inside a transaction whose manager is not a bean, or is excluded."
-                                        + " Work after that transaction commits at once, and stays after a rollback.")
+                        ("A method of '%s' runs inside a transaction whose manager is not a bean, or is excluded."
+                                        + " It commits with that transaction, and stays if the distributed transaction rolls back.")
                                 .formatted(name()),
                         "Use the bean for both.");
     }

@@ -1,8 +1,11 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
@@ -60,7 +63,7 @@ final class SharedDataSource {
     /** Whether a manager that does not join, such as one that is not a bean, has begun a transaction inside the distributed one. */
     boolean isInUnobservedTransaction() {
         return TransactionSynchronizationManager.getResource(manager.dataSource()) instanceof ConnectionHolder holder
-                && Boolean.TRUE.equals(new DirectFieldAccessor(holder).getPropertyValue(IS_ACTIVE))
+                && (isActive(holder) || isActive(manager.boundResource()))
                 && !distributed.wasBoundBefore(holder)
                 && others().stream().noneMatch(other -> other.hasBegun() || other.isBypassed());
     }
@@ -77,6 +80,13 @@ final class SharedDataSource {
     /** A JPA manager exposes its connection without this mark, so any JDBC manager would adopt and commit it instead of joining. */
     static void markActive(ConnectionHolder holder) {
         new DirectFieldAccessor(holder).setPropertyValue(IS_ACTIVE, true);
+    }
+
+    /** The holders of connections and of persistence contexts have the same mark. */
+    private static boolean isActive(@Nullable Object holder) {
+        return (holder instanceof ConnectionHolder || HibernateSessions.isPersistenceContext(holder))
+                && Boolean.TRUE.equals(
+                        new DirectFieldAccessor(Objects.requireNonNull(holder)).getPropertyValue(IS_ACTIVE));
     }
 
     private List<LocalTransactionBranch> others() {

@@ -236,6 +236,12 @@ class SharedTransactionIT {
 
             assertThat(balances()).containsExactly(101);
             assertThat(output).contains("whose manager is not a bean");
+
+            bank.rollBack(() -> {
+                bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)));
+                bank.write("jdbc", () -> bank.add(10));
+            });
+            assertThat(balances()).as("later work joins").containsExactly(102);
         });
     }
 

@@ -149,7 +149,7 @@ public final class JoinedWork {
     /** See {@link io.distlock.txn.xa.BranchWrites#mayInclude}. */
     public boolean mayHaveWritten(Predicate<String> tables, boolean includesInserts) {
         return branches.values().stream()
-                .anyMatch(branch -> branch.hasWritten() && branch.writes().mayInclude(tables, includesInserts));
+                .anyMatch(branch -> branch.hasWork() && branch.writes().mayInclude(tables, includesInserts));
     }
 
     /** Whether a write was sent, even if it failed or was rolled back. */
