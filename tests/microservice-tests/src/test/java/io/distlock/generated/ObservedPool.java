@@ -26,7 +26,7 @@ class ObservedPool extends HikariDataSource {
     /** Describes the connections that the thread has not returned, and evicts them. */
     List<String> takeLeaksOf(Thread thread) {
         List<String> leaks = new ArrayList<>();
-        for (Loan loan : loans) {
+        for (Loan loan : List.copyOf(loans)) {
             if (loan.borrower().equals(thread) && isOpen(loan.connection())) {
                 leaks.add("a connection was not returned");
                 loans.remove(loan);
