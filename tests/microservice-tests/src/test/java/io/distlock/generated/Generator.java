@@ -32,7 +32,7 @@ final class Generator {
                 .forEach(theme -> operations.addAll(themes.get(theme).operations()));
         favorites.addAll(main.favorites());
         // Steps only interact if they use the same cache.
-        favorites.add(Item.values()[random.nextInt(Item.values().length)]);
+        favorites.add(List.of(Item.values()).get(random.nextInt(Item.values().length)));
         if (integration == Integration.LOCAL && !favorites.contains(Ending.READ_ONLY)) {
             // Any failed method rolls back the whole transaction, which leaves little to compare.
             favorites.add(Ending.COMMIT);

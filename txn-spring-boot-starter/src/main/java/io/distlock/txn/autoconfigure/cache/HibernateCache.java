@@ -26,6 +26,7 @@ import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.cache.spi.support.AbstractCachedDomainDataAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
@@ -214,7 +215,15 @@ final class HibernateCache {
                 case "get" -> {
                     return changes.hides(region, argument(call, 1)) ? null : call.proceed();
                 }
-                case "insert", "update", "afterInsert" -> {
+                case "update" -> {
+                    if (target.getAccessType() == AccessType.TRANSACTIONAL) {
+                        return false;
+                    }
+                    if (!(target instanceof AbstractCachedDomainDataAccess)) { // Infinispan stores the state here
+                        SecondLevelCaches.warnOfUncommittedEntities(warnings);
+                    }
+                }
+                case "insert", "afterInsert" -> {
                     knownWrites(changes.thread()).addAll(tables);
                     return false;
                 }

@@ -40,11 +40,15 @@ public final class SecondLevelCaches {
             changes.filled(all, CacheChanges.ALL);
         } else if (thread.work().mayHaveWritten(table -> true, true)) {
             changes.evictLater(all, CacheChanges.ALL, all.clear());
-            warnings.report(
-                    LogFactory.getLog(SecondLevelCaches.class),
-                    "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
-                            + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
-                    "Do not cache data that distributed transactions change.");
+            warnOfUncommittedEntities(warnings);
         }
+    }
+
+    static void warnOfUncommittedEntities(StrictMode warnings) {
+        warnings.report(
+                LogFactory.getLog(SecondLevelCaches.class),
+                "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
+                        + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
+                "Do not cache data that distributed transactions change.");
     }
 }

@@ -507,15 +507,17 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                     .report(
                             LogFactory.getLog(LocalTransactionBranch.class),
                             ("The local transaction that a read-only method of '%s' began has ended early, and '%s' continues."
-                                            + " Writes outside @Transactional methods may be lost.")
+                                            + " Writes outside @Transactional methods are lost.")
                                     .formatted(
                                             name(),
                                             distributed.transaction().options().name()),
                             "Write in @Transactional methods, and do not ignore SQL errors.");
+            rollback();
+            return;
         }
         LocalEntities.discardChanges(manager);
         try {
-            end(!isRollbackOnly);
+            end(true);
         } catch (RuntimeException e) {
             distributed.transaction().setRollbackOnly(e);
         }

@@ -181,6 +181,24 @@ class SecondLevelCacheTests {
         });
     }
 
+    @Test
+    void methodReadsItsFlushedChangeOfANonStrictEntity() {
+        withWallets(wallets -> {
+            wallets.entities.find(Draft.class, 1);
+
+            wallets.end(
+                    true,
+                    () -> wallets.writing.executeWithoutResult(status -> {
+                        wallets.entities.find(Draft.class, 1).balance -= 10;
+                        wallets.entities.flush();
+                        wallets.entities.clear();
+                        wallets.entities.find(Draft.class, 1).balance -= 10;
+                    }));
+
+            assertThat(wallets.entities.find(Draft.class, 1).balance).isEqualTo(80);
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void entriesThatTheTransactionCannotOutdateStay(boolean commits) {

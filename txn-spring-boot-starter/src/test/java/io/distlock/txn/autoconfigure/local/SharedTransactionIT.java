@@ -117,8 +117,19 @@ class SharedTransactionIT {
                         .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
             });
 
-            assertThat(output).contains("Writes outside @Transactional methods may be lost");
+            assertThat(output).contains("Writes outside @Transactional methods are lost");
         });
+    }
+
+    @Test
+    void lostConnectionOfAReadOnlyMethodOnlyWarns(CapturedOutput output) {
+        run(bank -> bank.distributed(() -> {
+            bank.read("jdbc");
+            Integer session = bank.jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+            database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
+        }));
+
+        assertThat(output).contains("has ended early");
     }
 
     @Test
