@@ -42,10 +42,16 @@ class GeneratedProgramsIT {
     private static DatabaseServer server;
     private static Runner runner;
 
+    // Read before any program runs, because some fields are set on first use.
+    private static List<String> fieldsBesidesPools;
+    private static List<String> fieldsBesidesManagers;
+
     @BeforeAll
     static void start() {
         server = DatabaseServer.start();
         runner = new Runner(server);
+        fieldsBesidesPools = runner.beanFields(Mode.ALONE, DataSource.class);
+        fieldsBesidesManagers = runner.beanFields(Mode.ALONE, TransactionManager.class);
     }
 
     @AfterAll
@@ -83,15 +89,14 @@ class GeneratedProgramsIT {
     @Test
     void beansKeepTheirFieldsWithJoinedConnections() {
         // The manual states that the proxy of a pool or router has none.
-        assertThat(runner.beanFields(Mode.INITIATOR_COMMIT, DataSource.class))
-                .containsAll(runner.beanFields(Mode.ALONE, DataSource.class));
+        assertThat(runner.beanFields(Mode.INITIATOR_COMMIT, DataSource.class)).containsAll(fieldsBesidesPools);
     }
 
     @Test
     void beansKeepTheirFieldsWithLocalTransactions() {
         // Here the transaction managers have such proxies instead.
         assertThat(runner.beanFields(Mode.LOCAL_COMMIT, TransactionManager.class))
-                .containsAll(runner.beanFields(Mode.ALONE, TransactionManager.class));
+                .containsAll(fieldsBesidesManagers);
     }
 
     @Test

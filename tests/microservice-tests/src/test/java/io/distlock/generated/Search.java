@@ -1,8 +1,5 @@
 package io.distlock.generated;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Verdict.Difference;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,10 +55,8 @@ final class Search {
         Step program = Generator.program(seed, integration);
         programs++;
         Oracle oracle = oracleOf(program);
-        assertThat(oracle.alone().get(Aspect.EXCEPTION))
-                .as("alone:%n%s", program.toJava())
-                .isEmpty();
-        // Whether a program leaves its own cache stale depends on the order of its steps, which only a run shows.
+        // Whether a program fails alone, or leaves its own cache stale, depends on the order of its steps, which only a
+        // run shows.
         if (!oracle.alone().isCorrect()) {
             discarded++;
             return;

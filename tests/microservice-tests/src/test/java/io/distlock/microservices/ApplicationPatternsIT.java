@@ -31,6 +31,8 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.Bean;
@@ -337,8 +339,9 @@ class ApplicationPatternsIT {
         return free;
     }
 
+    /** Only the name of the plain cache is declared, so the transaction-aware one counts as not reloadable. */
     private Cache cache(String manager) {
-        return service.context.getBean(manager, CacheManager.class).getCache("stock");
+        return service.context.getBean(manager, CacheManager.class).getCache(manager);
     }
 
     private String one(String sql) {
@@ -392,6 +395,16 @@ class ApplicationPatternsIT {
     }
 
     @Import(Initiator.class)
+    static class Lookup {
+
+        @Cacheable("plain")
+        public int free(int id) {
+            return 100;
+        }
+    }
+
+    @EnableCaching
+    @Import(Lookup.class)
     static class Beans {
 
         @Bean
@@ -402,6 +415,7 @@ class ApplicationPatternsIT {
         }
 
         @Bean
+        @Primary
         CacheManager plain() {
             return new ConcurrentMapCacheManager();
         }

@@ -123,8 +123,7 @@ final class CacheChanges implements JoinedResource {
         if (postponing.contains(region)
                 && hides(region, key)
                 && pending(region, key) == null
-                && missed.size() < CHANGES_MAX
-                && region.isReloadable().getAsBoolean()) {
+                && missed.size() < CHANGES_MAX) {
             missed.add(new Slot(region, key));
         }
     }
