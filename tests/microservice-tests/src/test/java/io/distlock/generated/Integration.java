@@ -65,6 +65,14 @@ enum Integration {
         if (step.is("route", "secondConnection") || step.hasAny(Manager.POOL, View.TENANT)) {
             return true;
         }
+        // A suspension by a manager that is not a bean leaves no trace.
+        if (step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC) && step.hasAny(Propagation.NOT_SUPPORTED)) {
+            return true;
+        }
+        // It would abort the enclosing transaction, whose results are the model for deferred callbacks.
+        if (step.is("failingStatement")) {
+            return true;
+        }
         // JPA is rejected outside a local transaction.
         if (step.usesEntity() && !position.hasTransaction()) {
             return true;
@@ -75,7 +83,9 @@ enum Integration {
         }
         // MyBatis has one session cache, as inside one enclosing transaction. There, a second manager would get its
         // own.
-        if (step.is("select") && step.hasAny(Client.MYBATIS) && position.isUnder(Manager.JDBC, Manager.OWN_JDBC)) {
+        if (step.is("select")
+                && step.hasAny(Client.MYBATIS)
+                && position.isUnder(Manager.JDBC, Manager.OWN_JDBC, Manager.OWN_JPA)) {
             return true;
         }
         // A JPA method cannot follow, and Spring does not release an open-in-view session's connection when it fails to

@@ -1,6 +1,7 @@
 package io.distlock.generated;
 
 import io.distlock.generated.Observation.Aspect;
+import io.distlock.generated.Options.Release;
 import io.distlock.generated.Verdict.Difference;
 import java.util.EnumSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -45,6 +47,10 @@ final class Oracle {
                 .filter(excuse ->
                         excuse.appliesTo(mode, actual) && places.stream().anyMatch(excuse::isAbout))
                 .forEach(excuses::add);
+        if (excuses.contains(Excuse.OWN_TRANSACTION)) {
+            // Such a transaction also commits the SQL that has followed a read-only method.
+            excuses.add(Excuse.AUTO_COMMITTED);
+        }
         List<Place> warned = placesOf(excuses, excuse -> !excuse.isRejection());
         List<Place> rejected = placesOf(excuses, Excuse::isRejection);
         if (!rejected.isEmpty()) {
@@ -101,8 +107,17 @@ final class Oracle {
         Observation seen = comparable(actual);
         return Stream.of(Aspect.values())
                 .filter(aspect -> !wanted.get(aspect).equals(seen.get(aspect)))
+                .filter(aspect -> aspect != Aspect.LOST_ENTITIES || !undoesWriteAtSavepoint())
                 .map(aspect -> new Difference(aspect, wanted.get(aspect), seen))
                 .toList();
+    }
+
+    /** The server then reports a write that no statement explains, so all tables count as written. */
+    private boolean undoesWriteAtSavepoint() {
+        return places.stream()
+                .map(Place::step)
+                .anyMatch(step -> step.hasAny(Release.NOTHING, Release.ROLLBACK)
+                        || (step.hasAny(Propagation.NESTED) && step.rollsBack()));
     }
 
     /** Separates which callbacks ran from their order. */
