@@ -48,6 +48,11 @@ enum Integration {
                 && !position.hasTransaction()) {
             return true;
         }
+        // Work that a manager which is not a bean suspends still joins, so other independent work would wait for its
+        // row.
+        if (step.is("updateRow") && position.isSuspendedBy(Manager.OWN_JPA, Manager.OWN_JDBC)) {
+            return true;
+        }
         // After-callbacks run later, when the route has been reset.
         if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && position.isIn("route")) {
             return true;
@@ -67,6 +72,10 @@ enum Integration {
         }
         // A suspension by a manager that is not a bean leaves no trace.
         if (step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC) && step.hasAny(Propagation.NOT_SUPPORTED)) {
+            return true;
+        }
+        // After a JPA method, the JPA manager runs the independent transactions of a JDBC manager.
+        if (step.hasAny(Propagation.NESTED, Manager.OWN_JDBC) && position.isSuspendedBy(Manager.JDBC)) {
             return true;
         }
         // It would abort the enclosing transaction, whose results are the model for deferred callbacks.

@@ -100,6 +100,10 @@ record Position(List<Step> blocks) {
         return blocks.stream().filter(Position::suspends).count();
     }
 
+    boolean isSuspendedBy(Object... managers) {
+        return blocks.stream().anyMatch(block -> suspends(block) && block.hasAny(managers));
+    }
+
     boolean isIn(String operation) {
         return blocks.stream().anyMatch(block -> block.is(operation));
     }
