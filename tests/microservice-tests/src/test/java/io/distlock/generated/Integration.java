@@ -74,6 +74,12 @@ enum Integration {
         if (step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC) && step.hasAny(Propagation.NOT_SUPPORTED)) {
             return true;
         }
+        // Such a manager joins the open transaction and leaves the callbacks to its end, which the enclosed model does
+        // not.
+        if (step.hasAny(Listener.INSERTS_BEFORE_COMMIT, Listener.PERSISTS_BEFORE_COMMIT)
+                && position.isUnder(Manager.OWN_JPA, Manager.OWN_JDBC)) {
+            return true;
+        }
         // After a JPA method, the JPA manager runs the independent transactions of a JDBC manager.
         if (step.hasAny(Propagation.NESTED, Manager.OWN_JDBC) && position.isSuspendedBy(Manager.JDBC)) {
             return true;
