@@ -15,6 +15,15 @@ import org.springframework.util.MimeType;
 enum ConsoleFile {
     PAGE("console.html", "text/html"),
     SCRIPT("console.js", "text/javascript"),
+    API("api.js", "text/javascript"),
+    TEXT("text.js", "text/javascript"),
+    ELEMENTS("elements.js", "text/javascript"),
+    PAGE_SCRIPT("page.js", "text/javascript"),
+    ACTIONS("actions.js", "text/javascript"),
+    LOCKS("locks.js", "text/javascript"),
+    TRANSACTIONS("transactions.js", "text/javascript"),
+    LEADERS("leaders.js", "text/javascript"),
+    CONSENSUS("consensus.js", "text/javascript"),
     STYLE("console.css", "text/css"),
     ICON("console.svg", "image/svg+xml");
 

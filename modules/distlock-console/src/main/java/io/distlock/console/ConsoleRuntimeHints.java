@@ -9,6 +9,6 @@ final class ConsoleRuntimeHints implements RuntimeHintsRegistrar {
 
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-        hints.resources().registerPattern("io/distlock/console/console.*");
+        hints.resources().registerPattern("io/distlock/console/console.*").registerPattern("io/distlock/console/*.js");
     }
 }

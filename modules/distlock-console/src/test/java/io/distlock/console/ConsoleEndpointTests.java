@@ -2,6 +2,7 @@ package io.distlock.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
@@ -19,6 +22,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestClient;
@@ -80,6 +85,25 @@ class ConsoleEndpointTests {
             URI settings = page.resolve("at/settings");
             assertThat(get(settings).getBody()).contains("{\"path\":\"../../taken\",\"canChange\":true}");
             assertThat(get(settings.resolve("../../taken")).getBody()).contains("nothing is locked");
+        }
+    }
+
+    @Test
+    void everyScriptIsServedAndKeptInANativeImage() throws IOException {
+        RuntimeHints hints = new RuntimeHints();
+        new ConsoleRuntimeHints().registerHints(hints, null);
+        Resource[] scripts =
+                new PathMatchingResourcePatternResolver().getResources("classpath*:io/distlock/console/*.js");
+
+        try (ConfigurableApplicationContext application = start(WebApplicationType.SERVLET, WITHOUT_SECURITY)) {
+            URI folder = base(application, "local.server.port").resolve("/actuator/distlock/");
+
+            assertThat(scripts).extracting(Resource::getFilename).isNotEmpty().allSatisfy(name -> {
+                assertThat(get(folder.resolve(name)).getHeaders().getContentType())
+                        .hasToString("text/javascript;charset=UTF-8");
+                assertThat(RuntimeHintsPredicates.resource().forResource("io/distlock/console/" + name))
+                        .accepts(hints);
+            });
         }
     }
 
