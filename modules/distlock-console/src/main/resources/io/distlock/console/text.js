@@ -57,6 +57,10 @@ export function spoken(time) {
     return `${Math.floor(large)} ${largeName}${Math.floor(small) ? ` ${Math.floor(small)} ${smallName}` : ''}`;
 }
 
+export function dateAndTime(instant) {
+    return new Date(instant).toLocaleString();
+}
+
 export function timeOfDay(instant) {
     const moment = new Date(instant);
     const sameDay = moment.toDateString() === new Date().toDateString();

@@ -1,7 +1,7 @@
 // The view of open transactions and recent outcomes, with the details and actions of one transaction.
 
 import {ask, changes, changeWith, settings} from './api.js';
-import {count, seconds, secondsSince, spoken, timeOfDay, visible} from './text.js';
+import {count, dateAndTime, seconds, secondsSince, spoken, timeOfDay, visible} from './text.js';
 import {element, emptyState, facts, moreButton, notice, ROWS, showItems, write} from './elements.js';
 import {current, detail, searchField} from './page.js';
 import {actionPart, askForReason} from './actions.js';
@@ -288,12 +288,22 @@ function outcomeParts(outcome) {
     return [
         element('div', {class: 'line'},
             element('span', {class: `pill ${kind}`}, label),
+            outcome.laterCommit ? element('span', {class: 'pill good'}, 'Committed later') : null,
             element('bdi', {class: 'name'}, withKey(outcome.name, outcome.businessKey)),
             element('span', {class: 'id'}, outcome.id),
-            element('span', {class: 'number'}, timeOfDay(outcome.at))),
-        element('p', {}, element('strong', {}, `${visible(outcome.service)}, ${visible(outcome.handler)}: `), plain(outcome.cause)),
+            element('span', {class: 'number'}, dateAndTime(outcome.at))),
+        causePart(outcome),
+        outcome.laterCommit
+            ? element('p', {class: 'hint'}, `This key committed on ${dateAndTime(outcome.laterCommit.at)}, in transaction ${outcome.laterCommit.id}.`) : null,
         outcome.traceId ? element('p', {class: 'id'}, `Trace ID ${visible(outcome.traceId)}`) : null
     ];
+}
+
+/** Shows a cause up to its first semicolon, full stop or escaped line break, and folds the rest. */
+function causePart({service, handler, cause}) {
+    const [, first, rest] = cause.match(/^(.+?)(?:; |\. |\\u000a)(.+)$/) ?? [cause, cause];
+    const line = [element('strong', {}, `${visible(service)}, ${visible(handler)}: `), plain(first)];
+    return rest ? element('details', {}, element('summary', {}, line), element('p', {}, visible(rest))) : element('p', {}, line);
 }
 
 function urgencyClass(urgency) {

@@ -194,25 +194,8 @@ class ConsoleIT {
             JdbcClient.create(DatabaseUrl.dataSource(database.jdbcUrl("stock_db")))
                     .sql("INSERT INTO stock VALUES ('book', 10)")
                     .update();
-            for (int id : List.of(4711, 4712)) {
-                Map<String, Object> order = Map.of(
-                        "id",
-                        id,
-                        "customer",
-                        "alice",
-                        "item",
-                        id == 4711 ? "book" : "lamp",
-                        "quantity",
-                        1,
-                        "amount",
-                        15);
-                assertThat(page.request()
-                                .post(
-                                        "http://localhost:%d/orders".formatted(port),
-                                        RequestOptions.create().setData(order).setTimeout(0))
-                                .status())
-                        .isEqualTo(409);
-            }
+            assertThat(placeOrder(port, 4711, "book")).isEqualTo(409);
+            assertThat(placeOrder(port, 4712, "lamp")).isEqualTo(409);
 
             page.navigate("http://localhost:%d/actuator/distlock#transactions".formatted(port));
             Locator outcomes = page.locator(".outcomes li");
@@ -221,11 +204,31 @@ class ConsoleIT {
 
             assertThat(outcomes.filter(new Locator.FilterOptions().setHasText("stock, POST /deduct")))
                     .hasCount(0);
-            assertThat(outcomes).containsText(Pattern.compile("Rolled back.*4711.*account, POST /debit.*409"));
+            assertThat(outcomes).containsText(Pattern.compile("Rolled back.*4711.*account, POST /debit"));
+
+            JdbcClient.create(DatabaseUrl.dataSource(database.jdbcUrl("account_db")))
+                    .sql("INSERT INTO account VALUES ('alice', 100)")
+                    .update();
+            assertThat(placeOrder(port, 4711, "book")).isEqualTo(200);
+
+            assertThat(outcomes).containsText("Committed later");
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(IMAGES.resolve("console-outcomes.png"))
                     .setFullPage(true));
+            outcomes.locator("summary").click();
+            assertThat(outcomes.locator("details"))
+                    .hasText("account, POST /debit: ResponseStatusException: Insufficient funds"
+                            + "the client threw feign.FeignException$Conflict");
         }
+    }
+
+    private int placeOrder(int port, int id, String item) {
+        Map<String, Object> order = Map.of("id", id, "customer", "alice", "item", item, "quantity", 1, "amount", 15);
+        return page.request()
+                .post(
+                        "http://localhost:%d/orders".formatted(port),
+                        RequestOptions.create().setData(order).setTimeout(0))
+                .status();
     }
 
     /** Starts a service of the microservices sample, with the endpoints exposed. */

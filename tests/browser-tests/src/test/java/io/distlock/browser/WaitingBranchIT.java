@@ -2,13 +2,17 @@ package io.distlock.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import io.distlock.devservers.TestTimeout;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.regex.Pattern;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -77,6 +81,36 @@ class WaitingBranchIT {
             assertThat(names).hasText(new String[] {"place · <b>2</b>", "place · <b>9</b>"});
             page.getByText("Show 1 more with this cause").click();
             assertThat(names).hasCount(3);
+        }
+    }
+
+    @Test
+    void outcomeShowsItsDateAndFoldsAllButTheFirstClause() {
+        Instant now = Instant.now();
+        String body =
+                """
+                {"transactions": [], "recent": [{"name": "place", "outcome": "rolled-back", "at": "%s", "service": "stock",
+                 "handler": "POST /deduct", "cause": "java.lang.IllegalStateException: Sold out; <b>the rest</b>"}]}"""
+                        .formatted(now);
+        try (Chromium chromium = new Chromium();
+                ConfigurableApplicationContext application = start()) {
+            Page page = chromium.browser().newPage(new Browser.NewPageOptions().setTimezoneId("UTC"));
+            page.setDefaultTimeout((double) TestTimeout.LIMIT.toMillis());
+            page.route(
+                    Pattern.compile("/actuator/transactions"),
+                    route -> route.fulfill(new Route.FulfillOptions()
+                            .setContentType("application/json")
+                            .setBody(body)));
+            FormLogin.logIn(page, application);
+
+            page.navigate(FormLogin.addressOf(application) + "/actuator/distlock#transactions");
+
+            Locator outcome = page.locator(".outcomes li");
+            Assertions.assertThat(outcome.innerText())
+                    .contains(String.valueOf(now.atZone(ZoneOffset.UTC).getYear()))
+                    .endsWith("stock, POST /deduct: Sold out");
+            outcome.locator("summary").click();
+            Assertions.assertThat(outcome.innerText()).endsWith("<b>the rest</b>");
         }
     }
 

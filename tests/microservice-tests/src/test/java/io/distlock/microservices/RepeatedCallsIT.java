@@ -744,7 +744,9 @@ class RepeatedCallsIT {
 
         Failure failure = latestOutcome("order").failure();
         assertThat(List.of(failure.service(), failure.handler())).containsExactly(last, "POST /b");
-        assertThat(failure.cause()).startsWith("ResponseStatusException: Sold out");
+        assertThat(failure.cause())
+                .startsWith("ResponseStatusException: Sold out")
+                .doesNotContain("voted", "The log of that service", "{", ".java:");
     }
 
     @Test

@@ -10,22 +10,21 @@ import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.RecentOutcome.Kind;
+import io.distlock.txn.history.RecentOutcome.LaterCommit;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Remembers and logs why the transactions of this process did not commit. It keeps only text, never an exception. Thread-safe. */
+/**
+ * Remembers and logs why the transactions of this process did not commit, and whether a retry did. It keeps only text, never an exception.
+ * Thread-safe.
+ */
 public final class OutcomeHistory implements TransactionListener {
 
     private static final int NAME_LENGTH_MAX = 128;
-
-    /** The messages of HTTP clients quote URLs, whose user and query can contain credentials. */
-    private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/?@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
 
     private final String service;
     private final InstantSource clock;
@@ -53,14 +52,17 @@ public final class OutcomeHistory implements TransactionListener {
         businessKey.ifPresent(details::setBusinessKey);
         details.captureTraceId();
         RecentOutcome entry =
-                entry(Optional.empty(), name, details, Kind.NOT_STARTED, new Failure(service, name, describe(cause)));
+                entry(Optional.empty(), name, details, Kind.NOT_STARTED, new Failure(service, name, Causes.of(cause)));
         recent.add(entry);
         log.write(entry);
     }
 
     /** Records an incoming call that voted to roll back. The vote has its own log line. */
     public void callRolledBack(Transaction call) {
-        recent.add(entry(call, Kind.ROLLED_BACK, explainRollback(call, call.rollbackCause())));
+        TransactionDetails details = TransactionDetails.of(call);
+        Optional<Throwable> rollbackCause = call.rollbackCause();
+        Optional<Failure> failedCall = details.failedCall(rollbackCause);
+        recent.add(rollback(call, failedCall, Causes.ofIncomingCall(failedCall, details.exception(), rollbackCause)));
     }
 
     @Override
@@ -97,24 +99,39 @@ public final class OutcomeHistory implements TransactionListener {
     /** Events repeat an outcome, and arrive on different threads. It only advances: from in doubt to decided, and from there to mixed. */
     private void update(Transaction transaction, Outcome outcome) {
         TransactionDetails details = TransactionDetails.of(transaction);
-        RecentOutcome entry;
+        RecentOutcome entry = null;
         synchronized (details) {
             Optional<Outcome> earlier = details.reported();
             if (earlier.isPresent() && stage(earlier.get()) >= stage(outcome)) {
                 return;
             }
             details.setReported(outcome);
-            if (earlier.isEmpty() && isRoutine(transaction, outcome)) {
-                return;
-            }
-            entry = explain(transaction, outcome, earlier);
             if (earlier.isPresent()) {
+                entry = explain(transaction, outcome, earlier);
                 recent.replace(entry);
-            } else {
+            } else if (!isRoutine(transaction, outcome)) {
+                entry = explain(transaction, outcome, earlier);
                 recent.add(entry);
             }
         }
-        log.write(entry);
+        if (entry != null) {
+            log.write(entry);
+        }
+        if (outcome instanceof Outcome.Committed) {
+            details.businessKey().ifPresent(key -> committed(transaction, key));
+        }
+    }
+
+    private void committed(Transaction transaction, String businessKey) {
+        String name = Printable.of(transaction.options().name(), NAME_LENGTH_MAX);
+        LaterCommit commit = new LaterCommit(transaction.id(), clock.instant());
+        if (recent.committed(name, businessKey, commit)) {
+            log.writeLaterCommit(
+                    transaction.id(),
+                    name,
+                    businessKey,
+                    TransactionDetails.of(transaction).traceId());
+        }
     }
 
     private static int stage(Outcome outcome) {
@@ -135,7 +152,10 @@ public final class OutcomeHistory implements TransactionListener {
 
     private RecentOutcome explain(Transaction transaction, Outcome outcome, Optional<Outcome> earlier) {
         if (outcome instanceof Outcome.RolledBack rolledBack) {
-            return entry(transaction, Kind.ROLLED_BACK, explainRollback(transaction, rolledBack.cause()));
+            TransactionDetails details = TransactionDetails.of(transaction);
+            Optional<Failure> failedCall = details.failedCall(rolledBack.cause());
+            return rollback(
+                    transaction, failedCall, Causes.ofTransaction(failedCall, details.exception(), rolledBack.cause()));
         }
         if (outcome instanceof Outcome.Mixed mixed) {
             return entry(
@@ -154,19 +174,16 @@ public final class OutcomeHistory implements TransactionListener {
         return entry(
                 transaction,
                 earlier.isPresent() ? Kind.COMMITTED : Kind.IN_DOUBT,
-                here(transaction, describe(doubt.cause())));
+                here(transaction, Causes.of(doubt.cause())));
     }
 
-    private Failure explainRollback(Transaction transaction, Optional<Throwable> rollbackCause) {
-        TransactionDetails details = TransactionDetails.of(transaction);
-        String causes = Stream.concat(details.exception().stream(), rollbackCause.stream())
-                .map(OutcomeHistory::describe)
-                .distinct()
-                .reduce((thrown, first) -> thrown + "; " + first)
-                .orElse("The application requested the rollback");
-        return details.failedCall(rollbackCause)
-                .map(call -> new Failure(call.service(), call.handler(), call.cause() + "; " + causes))
-                .orElseGet(() -> here(transaction, causes));
+    private RecentOutcome rollback(Transaction transaction, Optional<Failure> failedCall, String cause) {
+        return entry(
+                transaction,
+                Kind.ROLLED_BACK,
+                failedCall
+                        .map(call -> new Failure(call.service(), call.handler(), cause))
+                        .orElseGet(() -> here(transaction, cause)));
     }
 
     private Failure here(Transaction transaction, String cause) {
@@ -191,15 +208,8 @@ public final class OutcomeHistory implements TransactionListener {
                 kind,
                 clock.instant(),
                 failure,
-                details.traceId());
-    }
-
-    private static String describe(Throwable cause) {
-        try {
-            return URL.matcher(Printable.of(cause)).replaceAll("$1$2");
-        } catch (RuntimeException | StackOverflowError e) { // getMessage() can print a lazy or cyclic entity
-            return cause.getClass().getName();
-        }
+                details.traceId(),
+                Optional.empty());
     }
 
     private static String describe(Heuristic heuristic) {

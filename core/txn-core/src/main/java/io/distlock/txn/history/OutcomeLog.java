@@ -1,9 +1,12 @@
 package io.distlock.txn.history;
 
+import io.distlock.txn.TransactionId;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -20,7 +23,7 @@ final class OutcomeLog {
 
     private final Logger log;
     private final LongSupplier nanoTime;
-    private final Map<RecentOutcome.Kind, Window> windows = new EnumMap<>(RecentOutcome.Kind.class);
+    private final Map<String, Window> windows = new HashMap<>();
 
     OutcomeLog(Logger log, LongSupplier nanoTime) {
         this.log = log;
@@ -28,22 +31,34 @@ final class OutcomeLog {
     }
 
     void write(RecentOutcome outcome) {
-        long number = count(outcome.kind());
+        write(outcome.kind().name(), outcome.kind().isDoubtful() ? Level.WARN : Level.INFO, () -> line(outcome));
+    }
+
+    void writeLaterCommit(TransactionId id, String name, String businessKey, Optional<String> traceId) {
+        write(
+                "COMMITTED_AFTER_ROLLBACK",
+                Level.INFO,
+                () -> "Transaction %s '%s' committed after a rollback:".formatted(id, name)
+                        + field("businessKey", businessKey)
+                        + field("traceId", traceId.orElse("")));
+    }
+
+    private void write(String kind, Level level, Supplier<String> line) {
+        long number = count(kind);
         if (number == LINES_PER_WINDOW + 1) {
             log.warn(
                     "More than {} transactions had the outcome {} within {} s. For the rest of that time, they are logged at DEBUG level."
                             + " The endpoint 'transactions' still lists them as 'recent'",
                     LINES_PER_WINDOW,
-                    outcome.kind(),
+                    kind,
                     WINDOW.toSeconds());
         }
-        Level level = outcome.kind().isDoubtful() ? Level.WARN : Level.INFO;
         log.atLevel(number > LINES_PER_WINDOW ? Level.DEBUG : level)
-                .addArgument(() -> line(outcome))
+                .addArgument(line)
                 .log("{}");
     }
 
-    private synchronized long count(RecentOutcome.Kind kind) {
+    private synchronized long count(String kind) {
         long now = nanoTime.getAsLong();
         return windows.merge(
                         kind,

@@ -9,6 +9,7 @@ import java.util.Optional;
  * A transaction or an incoming call that did not simply commit. Its texts are escaped and bounded.
  *
  * @param id empty if the transaction could not begin
+ * @param laterCommit for a rollback, the first later commit in this process with the same name and business key
  */
 public record RecentOutcome(
         Optional<TransactionId> id,
@@ -17,7 +18,15 @@ public record RecentOutcome(
         Kind kind,
         Instant at,
         Failure failure,
-        Optional<String> traceId) {
+        Optional<String> traceId,
+        Optional<LaterCommit> laterCommit) {
+
+    RecentOutcome with(LaterCommit commit) {
+        return new RecentOutcome(id, name, businessKey, kind, at, failure, traceId, Optional.of(commit));
+    }
+
+    /** The transaction that committed, and when. */
+    public record LaterCommit(TransactionId id, Instant at) {}
 
     /** How it ended. */
     public enum Kind {

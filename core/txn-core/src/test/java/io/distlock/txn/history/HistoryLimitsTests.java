@@ -2,8 +2,10 @@ package io.distlock.txn.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.Failure;
 import io.distlock.txn.history.RecentOutcome.Kind;
+import io.distlock.txn.history.RecentOutcome.LaterCommit;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -31,6 +33,18 @@ class HistoryLimitsTests {
     }
 
     @Test
+    void keyIsForgottenWithItsLastRollback() {
+        RecentOutcomes recent = new RecentOutcomes();
+        LaterCommit commit = new LaterCommit(TransactionId.parse("00000000000000a1-00000000000000b2-3"), Instant.EPOCH);
+        IntStream.of(0, 1, 1).forEach(key -> recent.add(outcome(Kind.ROLLED_BACK, key)));
+
+        IntStream.rangeClosed(2, RecentOutcomes.CAPACITY).forEach(key -> recent.add(outcome(Kind.ROLLED_BACK, key)));
+
+        assertThat(recent.committed("place", "order-0", commit)).isFalse();
+        assertThat(recent.committed("place", "order-1", commit)).isTrue();
+    }
+
+    @Test
     void linesAboveTheLimitAreAnnouncedAndLoggedAtDebugLevel() {
         Queue<SubstituteLoggingEvent> lines = new ArrayDeque<>();
         AtomicLong now = new AtomicLong();
@@ -54,6 +68,7 @@ class HistoryLimitsTests {
                 kind,
                 Instant.EPOCH,
                 new Failure("stock", "POST /deduct", "Sold out"),
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -18,7 +18,10 @@ record OutcomeView(
         String cause,
         String service,
         String handler,
-        @Nullable String traceId) {
+        @Nullable String traceId,
+        @Nullable Commit laterCommit) {
+
+    record Commit(String id, Instant at) {}
 
     static OutcomeView of(RecentOutcome recent) {
         return new OutcomeView(
@@ -30,6 +33,10 @@ record OutcomeView(
                 recent.failure().cause(),
                 recent.failure().service(),
                 recent.failure().handler(),
-                recent.traceId().orElse(null));
+                recent.traceId().orElse(null),
+                recent.laterCommit()
+                        .map(commit ->
+                                new Commit(commit.id().toString(), commit.at().truncatedTo(ChronoUnit.MILLIS)))
+                        .orElse(null));
     }
 }

@@ -14,9 +14,11 @@ import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.InDoubtFailure;
+import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.TransactionEngines;
@@ -24,7 +26,10 @@ import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.history.OutcomeHistory;
+import io.distlock.txn.remote.RemoteCallException;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
@@ -36,6 +41,9 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +64,11 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.HttpStatus;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.HeuristicCompletionException;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.web.client.HttpClientErrorException;
 
 /** From an annotated method to the endpoint, the log line, the span and the meter. */
 @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
@@ -127,6 +137,77 @@ class RecentOutcomesTests {
             assertThat(meters.getMeters())
                     .isNotEmpty()
                     .noneMatch(meter -> meter.getId().toString().contains("order-"));
+        });
+    }
+
+    @Test
+    void causeBeginsWithItsRootAndQuotesItOnce() {
+        runner.run(
+                context -> assertThat(causeOf(context, () -> {
+                            throw new IllegalStateException(
+                                    "INSERT failed; Duplicate key", new SQLException("Duplicate key"));
+                        }))
+                        .isEqualTo(
+                                "java.sql.SQLException: Duplicate key; reported as java.lang.IllegalStateException: INSERT failed"));
+    }
+
+    @Test
+    void responseOfAFailedCallIsNotQuoted() {
+        runner.run(context -> assertThat(causeOf(context, () -> {
+                    details(context).callFailed(new Failure("stock", "POST /deduct", "Sold out"));
+                    throw new HttpClientErrorException(HttpStatus.CONFLICT, "{body}");
+                }))
+                .isEqualTo("Sold out; the client threw " + HttpClientErrorException.class.getName()));
+    }
+
+    @Test
+    void callWithoutAResponseIsExplainedOnce() {
+        runner.run(context -> assertThat(causeOf(context, () -> {
+                    ConnectException refused = new ConnectException();
+                    RemoteCallException failure =
+                            new RemoteCallException("Service 'stock' did not respond: " + refused);
+                    failure.initCause(refused);
+                    details(context).callFailed(new Failure("stock", "POST /deduct", "No vote was received"), failure);
+                    current(context).setRollbackOnly(failure);
+                    throw new UncheckedIOException(refused);
+                }))
+                .isEqualTo(RemoteCallException.class.getName()
+                        + ": Service 'stock' did not respond: java.net.ConnectException"));
+    }
+
+    @Test
+    void timeoutComesBeforeTheFailuresThatFollowIt() {
+        runner.run(context -> assertThat(causeOf(context, () -> {
+                    current(context).setRollbackOnly(new TransactionRolledBackException("Timed out"));
+                    details(context).callFailed(new Failure("stock", "POST /deduct", "It returned 500"));
+                    throw new IllegalStateException("No stock");
+                }))
+                .endsWith("Timed out; It returned 500; java.lang.IllegalStateException: No stock"));
+    }
+
+    @Test
+    void laterCommitOfAKeyIsLoggedOnceAndListed(CapturedOutput output) {
+        runner.run(context -> {
+            Orders orders = context.getBean(Orders.class);
+            decline(context, "order-1", "Sold out");
+            decline(context, "order-1", "Sold out");
+            decline(context, "order-2", "Sold out");
+
+            orders.update("order-2", () -> work(context));
+            orders.place(new Order("order-1"), () -> work(context));
+            orders.place(new Order("order-1"), () -> work(context));
+            decline(context, "order-1", "Duplicate key");
+
+            assertThat(output)
+                    .containsOnlyOnce("committed after a rollback")
+                    .contains("'place' committed after a rollback: businessKey=\"order-1\"");
+            assertThat(list(context, "").recent())
+                    .extracting(OutcomeView::businessKey, view -> view.laterCommit() != null)
+                    .containsExactly(
+                            tuple("order-1", false),
+                            tuple("order-2", false),
+                            tuple("order-1", true),
+                            tuple("order-1", true));
         });
     }
 
@@ -369,6 +450,20 @@ class RecentOutcomesTests {
                     throw new IllegalStateException(reason);
                 }))
                 .hasMessage(reason);
+    }
+
+    private static String causeOf(ApplicationContext context, Runnable failingWork) {
+        assertThatThrownBy(() -> context.getBean(Orders.class).place(new Order("1"), failingWork))
+                .isInstanceOf(RuntimeException.class);
+        return list(context, "").recent().get(0).cause();
+    }
+
+    private static Transaction current(ApplicationContext context) {
+        return context.getBean(TransactionCoordinator.class).current().orElseThrow();
+    }
+
+    private static TransactionDetails details(ApplicationContext context) {
+        return TransactionDetails.of(current(context));
     }
 
     private static TransactionList list(ApplicationContext context, String filter) {

@@ -1,0 +1,128 @@
+package io.distlock.txn.history;
+
+import io.distlock.txn.DistributedTransactionException;
+import io.distlock.txn.Printable;
+import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.engine.Failure;
+import io.distlock.txn.remote.RemoteCallException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Describes why a transaction failed: each failure once, the root first, in clauses that are separated by semicolons. Stateless. */
+final class Causes {
+
+    private static final int TEXT_LENGTH_MAX = 500;
+    private static final int DEPTH_MAX = 20;
+
+    /** The messages of HTTP clients quote URLs, whose user and query can contain credentials. */
+    private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/?@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
+
+    /** The message of {@link io.distlock.txn.remote.OutgoingCall} for a vote, which has no exception type of its own. */
+    private static final Pattern VOTE = Pattern.compile("Service '[^']*+' voted to roll back branch ");
+
+    /** The exceptions with which clients report an error response. Their messages repeat that response. */
+    private static final Set<String> ERROR_RESPONSES = Set.of(
+            "feign.FeignException",
+            "io.grpc.StatusRuntimeException",
+            "org.springframework.web.client.RestClientResponseException",
+            "org.springframework.web.reactive.function.client.WebClientResponseException");
+
+    private Causes() {}
+
+    /** If distlock ended the transaction, as on a timeout, its reason comes before the failed call and the application's exception. */
+    static String ofTransaction(Optional<Failure> call, Optional<Throwable> thrown, Optional<Throwable> rollbackCause) {
+        Optional<Throwable> first = rollbackCause.filter(
+                cause -> cause instanceof DistributedTransactionException && !(call.isPresent() && isVote(cause)));
+        return join(first, call, Stream.concat(rollbackCause.stream(), thrown.stream()));
+    }
+
+    /** The handler's exception comes before the rollback cause, which may only be the status of its response or the caller's timeout. */
+    static String ofIncomingCall(
+            Optional<Failure> call, Optional<Throwable> thrown, Optional<Throwable> rollbackCause) {
+        return join(Optional.empty(), call, Stream.concat(thrown.stream(), rollbackCause.stream()));
+    }
+
+    /** Describes an exception by its root cause, followed by what the outermost exception adds. */
+    static String of(Throwable failure) {
+        try {
+            return URL.matcher(describe(failure, rootOf(failure))).replaceAll("$1$2");
+        } catch (RuntimeException | StackOverflowError e) { // getMessage() can print a lazy or cyclic entity
+            return failure.getClass().getName();
+        }
+    }
+
+    private static String join(Optional<Throwable> first, Optional<Failure> call, Stream<Throwable> others) {
+        List<String> clauses = new ArrayList<>();
+        Set<Throwable> roots = Collections.newSetFromMap(new IdentityHashMap<>());
+        first.ifPresent(failure -> {
+            roots.add(rootOf(failure));
+            clauses.add(of(failure));
+        });
+        if (first.filter(RemoteCallException.class::isInstance).isEmpty()) { // that exception describes the call
+            call.map(Failure::cause).ifPresent(clauses::add);
+        }
+        for (Throwable failure : others.toList()) {
+            Throwable root = rootOf(failure);
+            if (roots.add(root) && !(call.isPresent() && isVote(root))) {
+                clauses.add(
+                        call.isPresent() && isErrorResponse(root)
+                                ? "the client threw " + root.getClass().getName()
+                                : of(failure));
+            }
+        }
+        return clauses.isEmpty()
+                ? "The application requested the rollback"
+                : String.join("; ", clauses.stream().distinct().toList());
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static String describe(Throwable failure, Throwable root) {
+        String outer = failure.toString();
+        String inner = root.toString();
+        if (root == failure) {
+            return printable(outer);
+        }
+        String message = root.getMessage();
+        if (message == null) { // a class name alone explains less than the exception that wraps it
+            return printable(outer) + (outer.endsWith(inner) ? "" : ", caused by " + printable(inner));
+        }
+        String added = Stream.of(": " + inner, "; " + inner, ": " + message, "; " + message)
+                .filter(outer::endsWith)
+                .findFirst()
+                .map(quote -> outer.substring(0, outer.length() - quote.length()))
+                .orElse(outer);
+        return printable(inner) + "; reported as " + printable(added);
+    }
+
+    private static Throwable rootOf(Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; depth < DEPTH_MAX && root.getCause() != null; depth++) {
+            root = root.getCause();
+        }
+        return root;
+    }
+
+    private static boolean isVote(Throwable failure) {
+        return failure instanceof TransactionRolledBackException
+                && VOTE.matcher(String.valueOf(failure.getMessage())).lookingAt();
+    }
+
+    private static boolean isErrorResponse(Throwable failure) {
+        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+            if (ERROR_RESPONSES.contains(type.getName())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String printable(String text) {
+        return Printable.of(text, TEXT_LENGTH_MAX);
+    }
+}
