@@ -525,6 +525,8 @@
               io.distlock.boot3.http,
               io.distlock.boot3.redis,
               io.distlock.concurrent,
+              io.distlock.diagnostics,
+              io.distlock.diagnostics.catalog,
               io.distlock.jdbc,
               io.distlock.lock.interceptor,
               io.distlock.lock.interceptor.call,
@@ -549,12 +551,14 @@
               io.distlock.txn.autoconfigure.local,
               io.distlock.txn.autoconfigure.synchronization,
               io.distlock.txn.autoconfigure.testcontext,
+              io.distlock.txn.conflict,
               io.distlock.txn.history,
               io.distlock.txn.idempotency,
-              io.distlock.txn.job,
               io.distlock.txn.log,
+              io.distlock.txn.sql,
               io.distlock.txn.tcc.codec,
-              io.distlock.txn.xa.joined
+              io.distlock.txn.xa.joined,
+              io.distlock.txn.xa.joined.check
             </excludePackageNames>
             <additionalJOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

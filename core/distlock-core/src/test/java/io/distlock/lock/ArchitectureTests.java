@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.sql.DatabaseMetaData;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -98,4 +99,8 @@ class ArchitectureTests {
             .accessTargetWhere(
                     target(owner(assignableTo(CompletableFuture.class))).and(target(nameMatching("get|join"))))
             .because("these methods run other tasks of the common pool on the waiting thread; use Waits");
+
+    @ArchTest
+    static final ArchRule onlyDatabaseProductReadsTheNameOfTheProduct =
+            noClasses().should().callMethod(DatabaseMetaData.class, "getDatabaseProductName");
 }

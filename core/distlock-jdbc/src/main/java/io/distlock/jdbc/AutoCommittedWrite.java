@@ -69,7 +69,7 @@ public final class AutoCommittedWrite {
             throw unknown();
         }
         // Reading warnings can cost a round trip on MySQL.
-        if (statement.getConnection().getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+        if (DatabaseProduct.POSTGRESQL.isBehind(statement.getConnection())) {
             requireNotCancelled(statement.getWarnings());
         }
     }

@@ -26,10 +26,10 @@ public final class ReplicaCheck {
 
     /** Returns false for other databases, and for compatible products that cannot tell. */
     public static boolean isReplica(Connection connection) throws SQLException {
-        return switch (connection.getMetaData().getDatabaseProductName()) {
-            case "PostgreSQL" -> isTrue(connection, "SELECT " + postgresCondition(connection));
+        return switch (DatabaseProduct.of(connection)) {
+            case POSTGRESQL -> isTrue(connection, "SELECT " + postgresCondition(connection));
             // The locking clause makes a proxy that splits reads from writes choose the server that gets the writes.
-            case "MySQL", "MariaDB" -> isTrue(connection, "SELECT " + MYSQL_CONDITION + " FROM DUAL FOR UPDATE");
+            case MYSQL -> isTrue(connection, "SELECT " + MYSQL_CONDITION + " FROM DUAL FOR UPDATE");
             default -> false;
         };
     }

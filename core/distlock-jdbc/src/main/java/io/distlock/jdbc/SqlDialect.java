@@ -23,10 +23,10 @@ public interface SqlDialect {
     static SqlDialect of(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String product = database.getDatabaseProductName();
-        return switch (product) {
-            case "PostgreSQL" -> new PostgresDialect();
-            case "MySQL", "MariaDB" -> MySqlDialect.of(product, database.getDatabaseProductVersion());
-            case "H2" -> new H2Dialect();
+        return switch (DatabaseProduct.of(connection)) {
+            case POSTGRESQL -> new PostgresDialect();
+            case MYSQL -> MySqlDialect.of(product, database.getDatabaseProductVersion());
+            case H2 -> new H2Dialect();
             default -> throw new UnsupportedDatabaseException(product);
         };
     }

@@ -99,6 +99,6 @@ public final class SynchronousStandby {
     }
 
     private static boolean isPostgres(Connection connection) throws SQLException {
-        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+        return DatabaseProduct.POSTGRESQL.isBehind(connection);
     }
 }

@@ -1,7 +1,9 @@
 package io.distlock.txn;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -11,6 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.sql.DatabaseMetaData;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -101,4 +104,39 @@ class ArchitectureTests {
             .accessTargetWhere(
                     target(owner(assignableTo(CompletableFuture.class))).and(target(nameMatching("get|join"))))
             .because("these methods run other tasks of the common pool on the waiting thread; use Waits");
+
+    @ArchTest
+    static final ArchRule onlyDatabaseProductReadsTheNameOfTheProduct =
+            noClasses().should().callMethod(DatabaseMetaData.class, "getDatabaseProductName");
+
+    @ArchTest
+    static final ArchRule sqlIsReadWithoutTheRestOfTheCore = noClasses()
+            .that()
+            .resideInAPackage("..txn.sql")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.distlock.txn..").and(not(resideInAPackage("..txn.sql"))));
+
+    @ArchTest
+    static final ArchRule joinedConnectionsLeaveReadingSqlToItsPackage = noClasses()
+            .that()
+            .resideInAPackage("..xa.joined..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("java.util.regex");
+
+    @ArchTest
+    static final ArchRule conflictsAreFoundWithoutTheEngineAndXa = noClasses()
+            .that()
+            .resideInAPackage("..txn.conflict")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..txn.engine..", "..txn.xa..");
+
+    @ArchTest
+    static final ArchRule joinedConnectionsLeaveReportingToTheirChecks = noClasses()
+            .that()
+            .resideInAPackage("..xa.joined")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleNameEndingWith("Problems");
 }

@@ -7,7 +7,9 @@ import io.distlock.lock.interceptor.LockManagers;
 import io.distlock.lock.interceptor.operation.LockSettings;
 import io.distlock.lock.interceptor.optimistic.VersionManagers;
 import io.distlock.spring.ProcessName;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
+import io.distlock.spring.settings.DiagnosticsConfiguration;
 import io.distlock.spring.settings.DurationBindingConfiguration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -33,7 +35,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnSwitch(value = "distlock.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(DistlockProperties.class)
-@Import(DurationBindingConfiguration.class)
+@Import({DurationBindingConfiguration.class, DiagnosticsConfiguration.class})
 public final class DistlockAutoConfiguration {
 
     @Bean
@@ -47,7 +49,13 @@ public final class DistlockAutoConfiguration {
             ObjectProvider<LockListener> listeners) {
         LockStores stores = new LockStores(properties.store(), beans, factories);
         return new LockEngines(
-                new LockEngineAssembly(stores, ProcessName.of(environment), properties, customizers, listeners),
+                new LockEngineAssembly(
+                        stores,
+                        ProcessName.of(environment),
+                        properties,
+                        customizers,
+                        listeners,
+                        ApplicationProblems.of(beans)),
                 properties.failFast() ? usedStores(properties) : Set.of());
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockListener;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.VersionManager;
@@ -24,6 +25,7 @@ final class LockEngineAssembly {
     private final String process;
     private final DistlockProperties properties;
     private final ObjectProvider<LockEngineCustomizer> customizers;
+    private final Problems problems;
     private final ObjectProvider<LockListener> listeners;
 
     LockEngineAssembly(
@@ -31,7 +33,9 @@ final class LockEngineAssembly {
             String process,
             DistlockProperties properties,
             ObjectProvider<LockEngineCustomizer> customizers,
-            ObjectProvider<LockListener> listeners) {
+            ObjectProvider<LockListener> listeners,
+            Problems problems) {
+        this.problems = problems;
         this.stores = stores;
         this.process = process;
         this.properties = properties;
@@ -71,6 +75,7 @@ final class LockEngineAssembly {
         }
         LockListener listener = new LockListeners(told);
         LockEngine engine = LockEngine.start(store, all.withListener(listener));
+        engine.reportTo(problems);
         LockManager manager = engine;
         VersionOptions versionOptions =
                 VersionOptions.defaults().withWaitTime(properties.waitTime()).withLeaseTime(properties.leaseTime());

@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockListener;
 import io.distlock.lock.LockLostException;
@@ -25,12 +26,8 @@ final class LockLostEventPublisher implements LockEngineCustomizer, DisposableBe
     private static final int PENDING_MAX = 1000;
 
     private final ApplicationEventPublisher publisher;
-    private final ThreadPoolExecutor executor =
-            new ThreadPoolExecutor(1, 1, 5, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PENDING_MAX), task -> {
-                Thread thread = new Thread(task, "distlock-events");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            1, 1, 5, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PENDING_MAX), DaemonThreads.named("distlock-events"));
 
     LockLostEventPublisher(ApplicationEventPublisher publisher) {
         this.publisher = publisher;

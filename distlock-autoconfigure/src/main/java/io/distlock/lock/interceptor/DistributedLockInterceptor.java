@@ -58,7 +58,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         this.optimistic = parts.optimistic();
         this.attempts = attempts;
         this.afterTransaction =
-                SpringTransactions.arePresent() ? new SpringAfterTransaction(parts.strict()) : AfterTransaction.NEVER;
+                SpringTransactions.arePresent() ? new SpringAfterTransaction(parts.problems()) : AfterTransaction.NEVER;
         this.threadTransactions =
                 SpringTransactions.arePresent() ? new ThreadBoundTransactions(afterTransaction) : null;
         this.transactions = SpringTransactions.optimistic();

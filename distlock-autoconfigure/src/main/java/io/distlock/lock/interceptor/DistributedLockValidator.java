@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
@@ -8,7 +9,6 @@ import io.distlock.lock.interceptor.operation.MethodRules;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
-import io.distlock.spring.settings.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class DistributedLockValidator
         implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, Ordered {
 
     private final Supplier<DistributedLockAdvisor> advisor;
-    private final StrictMode strict;
+    private final Problems problems;
     private final Map<Class<?>, Set<Method>> annotatedMethods = new ConcurrentHashMap<>();
     private final Set<Need> needs = ConcurrentHashMap.newKeySet();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -50,9 +50,9 @@ public final class DistributedLockValidator
     private record Need(String store, LockMode mode) {}
 
     /** @param advisor asked for only when the first annotated class is met, as {@code ObjectProvider::getObject} */
-    public DistributedLockValidator(Supplier<DistributedLockAdvisor> advisor, StrictMode strict) {
+    public DistributedLockValidator(Supplier<DistributedLockAdvisor> advisor, Problems problems) {
         this.advisor = advisor;
-        this.strict = strict;
+        this.problems = problems;
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class DistributedLockValidator
         if (factory instanceof ConfigurableListableBeanFactory all) {
             beans = all;
             bypasses = new ProxyBypassCheck(
-                    new LockAnnotation(this::operationsOf, all::resolveEmbeddedValue), all, strict);
+                    new LockAnnotation(this::operationsOf, all::resolveEmbeddedValue), all, problems);
         }
     }
 
@@ -149,7 +149,7 @@ public final class DistributedLockValidator
             for (Method method : known) {
                 LockOperation operation = advisor.get().operations().get(method, type);
                 if (!operation.returnKind().isFlow()) {
-                    KotlinResults.check("@DistributedLock", method, type, strict);
+                    KotlinResults.check("@DistributedLock", method, type, problems);
                 }
                 note(operation);
             }

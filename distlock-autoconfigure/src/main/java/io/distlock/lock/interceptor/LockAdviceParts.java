@@ -1,10 +1,10 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.interceptor.call.WorkObserver;
 import io.distlock.lock.interceptor.call.WorkThreads;
 import io.distlock.lock.interceptor.operation.LockOperationSource;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
-import io.distlock.spring.settings.StrictMode;
 import java.util.function.Supplier;
 
 /**
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param operations reads the annotations
  * @param threads run work whose lock comes when its caller has gone on
  * @param observer asked for when the first annotated method is called; is told of each call that has its lock
- * @param strict reports calls whose guarantee is at risk
+ * @param problems the reporter of the application
  */
 public record LockAdviceParts(
         Supplier<LockManagers> managers,
@@ -23,4 +23,4 @@ public record LockAdviceParts(
         LockOperationSource operations,
         WorkThreads threads,
         Supplier<WorkObserver> observer,
-        StrictMode strict) {}
+        Problems problems) {}

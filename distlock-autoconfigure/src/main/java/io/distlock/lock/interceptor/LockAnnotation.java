@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
@@ -25,9 +26,6 @@ import org.springframework.util.StringValueResolver;
 
 /** Determines when a {@link DistributedLock} has no effect. Thread-safe. */
 final class LockAnnotation implements ProxiedAnnotation {
-
-    private static final String TWO_LOCKS =
-            "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager.";
 
     private final Function<Class<?>, List<LockOperation>> operations;
     private final StringValueResolver placeholders;
@@ -89,9 +87,9 @@ final class LockAnnotation implements ProxiedAnnotation {
         DistributedLock ignored = conflict.ignored().synthesize();
         boolean otherName = !name(used).equals(name(ignored));
         if (otherName && conflict.isOnOneElement()) {
-            findings.report(method, conflict.describe(), TWO_LOCKS);
+            findings.report(AnnotationProblem.TWO_LOCKS, method, conflict.describe());
         } else if (otherName || (hasKey(used) && !keys(used).containsAll(keys(ignored)))) {
-            findings.warn(method, conflict.describe(), TWO_LOCKS);
+            findings.report(AnnotationProblem.OVERRIDDEN_LOCK, method, conflict.describe());
         }
     }
 
@@ -100,14 +98,10 @@ final class LockAnnotation implements ProxiedAnnotation {
         MergedAnnotation<DistributedLock> found =
                 MergedAnnotations.from(beanType, SearchStrategy.TYPE_HIERARCHY).get(DistributedLock.class);
         if (found.isPresent()) {
-            String problem = "has no effect, because it applies only to methods";
-            String remedy = "Move @%s to each method that needs the lock."
-                    .formatted(found.getRoot().getType().getSimpleName());
-            if (hasLocks) {
-                findings.warn(beanType, problem, remedy);
-            } else {
-                findings.report(beanType, problem, remedy);
-            }
+            findings.report(
+                    hasLocks ? AnnotationProblem.LOCK_ON_CLASS_AND_METHOD : AnnotationProblem.LOCK_ON_CLASS,
+                    beanType,
+                    found.getRoot().getType().getSimpleName());
         }
     }
 

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
@@ -56,7 +57,12 @@ class EarlyReleaseTests {
                 }))
                 .singleElement()
                 .asString()
-                .contains("Lock 'stock'", "before the transaction begins", "@DistributedLock", "afterCompletion");
+                .contains(
+                        LockProblem.EARLY_RELEASE.tag(),
+                        "Lock 'stock'",
+                        "before the transaction begins",
+                        "@DistributedLock",
+                        "afterCompletion");
     }
 
     @Test

@@ -7,6 +7,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
@@ -72,62 +75,72 @@ class IneffectiveLockTests {
 
     static Stream<Arguments> certainMistakes() {
         return Stream.of(
-                arguments(Seeding.class, "Seeding.seed() has no effect when it is called as a @PostConstruct method"),
-                arguments(LazySeeding.class, "@PostConstruct"),
-                arguments(Flushing.class, "a @PreDestroy method"),
-                arguments(Initializing.class, "a callback of InitializingBean"),
-                arguments(Disposing.class, "a callback of DisposableBean"),
-                arguments(Named.class, "a callback of BeanNameAware"),
-                arguments(Injected.class, "an injection method"),
-                arguments(WithInitMethod.class, "an init method"),
-                arguments(WithDestroyMethod.class, "a destroy method"),
-                arguments(JobInCycle.class, "@Scheduled: bean 'ineffectiveLockTests.JobInCycle' is part of a circular"),
-                arguments(ActivatorInCycle.class, "@ServiceActivator"),
-                arguments(InheritsHiddenWork.class, "package-private method of another package"),
-                arguments(TwoLocks.class, "@DistributedLock applies, and @StockLock is ignored"),
-                arguments(OnClass.class, "applies only to methods"),
-                arguments(OnInterface.class, "applies only to methods"),
-                arguments(OnConstructor.class, "cannot intercept a constructor"),
-                arguments(FinalIdentityKey.class, "uses the identity of"),
-                arguments(EnumHashKey.class, "uses the identity of java.lang.Thread$State"));
+                arguments(Seeding.class, AnnotationProblem.ON_CALLBACK, "Seeding.seed()"),
+                arguments(LazySeeding.class, AnnotationProblem.ON_CALLBACK, "@PostConstruct"),
+                arguments(Flushing.class, AnnotationProblem.ON_CALLBACK, "a @PreDestroy method"),
+                arguments(Initializing.class, AnnotationProblem.ON_CALLBACK, "a callback of InitializingBean"),
+                arguments(Disposing.class, AnnotationProblem.ON_CALLBACK, "a callback of DisposableBean"),
+                arguments(Named.class, AnnotationProblem.ON_CALLBACK, "a callback of BeanNameAware"),
+                arguments(Injected.class, AnnotationProblem.ON_CALLBACK, "an injection method"),
+                arguments(WithInitMethod.class, AnnotationProblem.ON_CALLBACK, "an init method"),
+                arguments(WithDestroyMethod.class, AnnotationProblem.ON_CALLBACK, "a destroy method"),
+                arguments(
+                        JobInCycle.class,
+                        AnnotationProblem.CIRCULAR_LISTENER,
+                        "@Scheduled: bean 'ineffectiveLockTests.JobInCycle'"),
+                arguments(ActivatorInCycle.class, AnnotationProblem.CIRCULAR_LISTENER, "@ServiceActivator"),
+                arguments(InheritsHiddenWork.class, AnnotationProblem.PACKAGE_PRIVATE, "InheritsHiddenWork"),
+                arguments(
+                        TwoLocks.class,
+                        AnnotationProblem.TWO_LOCKS,
+                        "@DistributedLock applies, and @StockLock is ignored"),
+                arguments(OnClass.class, AnnotationProblem.LOCK_ON_CLASS, "@StockLock"),
+                arguments(OnInterface.class, AnnotationProblem.LOCK_ON_CLASS, "@StockLock"),
+                arguments(OnConstructor.class, AnnotationProblem.ON_CONSTRUCTOR, "OnConstructor"),
+                arguments(FinalIdentityKey.class, LockProblem.IDENTITY_KEY, "FinalIdentityKey"),
+                arguments(EnumHashKey.class, LockProblem.IDENTITY_KEY, "java.lang.Thread$State"));
     }
 
     @ParameterizedTest
     @MethodSource("certainMistakes")
-    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, String message) {
+    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, Problem problem, String detail) {
         Application.start(bean).close();
 
-        assertThat(warnings()).singleElement().asString().contains(message);
-        assertThatThrownBy(() -> strict(bean).close()).hasStackTraceContaining(message);
+        assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
+        assertThatThrownBy(() -> strict(bean).close())
+                .hasStackTraceContaining(problem.tag())
+                .hasStackTraceContaining(detail);
     }
 
     static Stream<Arguments> probableMistakes() {
         return Stream.of(
-                arguments(Closing.class, "an inferred destroy method"),
-                arguments(RegistersSingleton.class, "registered as a finished object"),
-                arguments(LockedFallback.class, "a fallback method"),
-                arguments(FromTwoInterfaces.class, "is ignored"),
-                arguments(LostKey.class, "@StockLock is ignored with its key"),
-                arguments(WithoutAlias.class, "ignores key of @UnaliasedLock"),
-                arguments(IdentityKey.class, "key = \"'order:' + #order\" uses the identity of"),
-                arguments(NestedIdentityKey.class, "uses the identity of"),
-                arguments(ListKey.class, "key = \"#phones\" is one lock for a whole collection"),
-                arguments(ConcatenatedArrayKey.class, "put the collection in keys"),
-                arguments(OtherLock.class, "called from other()"),
-                arguments(WeakerMode.class, "called from read()"),
-                arguments(Optimistic.class, "called from edit()"),
-                arguments(WholeFamily.class, "called from all()"),
-                arguments(ReplacesLockOfSuper.class, "Work.write() has no effect"),
-                arguments(TemplateStep.class, "called from run()"),
-                arguments(GenericCall.class, "called from run()"));
+                arguments(Closing.class, AnnotationProblem.ON_INFERRED_CALLBACK, "an inferred destroy method"),
+                arguments(RegistersSingleton.class, AnnotationProblem.REGISTERED_SINGLETON, "registerBean"),
+                arguments(LockedFallback.class, AnnotationProblem.ON_INFERRED_CALLBACK, "a fallback method"),
+                arguments(FromTwoInterfaces.class, AnnotationProblem.OVERRIDDEN_LOCK, "buy("),
+                arguments(OnClassAndMethod.class, AnnotationProblem.LOCK_ON_CLASS_AND_METHOD, "@StockLock"),
+                arguments(WaitWithoutUnit.class, AnnotationProblem.DURATION_WITHOUT_UNIT, "500ms"),
+                arguments(LostKey.class, AnnotationProblem.ATTRIBUTES_IGNORED, "@StockLock is ignored with its key"),
+                arguments(WithoutAlias.class, AnnotationProblem.MISSING_ALIAS, "key of @UnaliasedLock"),
+                arguments(IdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "key = \"'order:' + #order\""),
+                arguments(NestedIdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "#lines"),
+                arguments(ListKey.class, LockProblem.COLLECTION_KEY, "key = \"#phones\""),
+                arguments(ConcatenatedArrayKey.class, LockProblem.COLLECTION_KEY, "put the collection in keys"),
+                arguments(OtherLock.class, AnnotationProblem.SELF_INVOCATION, "called from other()"),
+                arguments(WeakerMode.class, AnnotationProblem.SELF_INVOCATION, "called from read()"),
+                arguments(Optimistic.class, AnnotationProblem.SELF_INVOCATION, "called from edit()"),
+                arguments(WholeFamily.class, AnnotationProblem.SELF_INVOCATION, "called from all()"),
+                arguments(ReplacesLockOfSuper.class, AnnotationProblem.SELF_INVOCATION, "Work.write()"),
+                arguments(TemplateStep.class, AnnotationProblem.SELF_INVOCATION, "called from run()"),
+                arguments(GenericCall.class, AnnotationProblem.SELF_INVOCATION, "called from run()"));
     }
 
     @ParameterizedTest
     @MethodSource("probableMistakes")
-    void probableMistakeOnlyWarnsInStrictMode(Class<?> bean, String message) {
+    void probableMistakeOnlyWarnsInStrictMode(Class<?> bean, Problem problem, String detail) {
         strict(bean).close();
 
-        assertThat(warnings()).singleElement().asString().contains(message);
+        assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
     }
 
     @Test
@@ -157,7 +170,7 @@ class IneffectiveLockTests {
             application.bean(LazyJobInCycle.class);
         }
 
-        assertThat(warnings()).singleElement().asString().contains("circular reference");
+        assertThat(warnings()).singleElement().asString().contains(AnnotationProblem.CIRCULAR_LISTENER.tag());
     }
 
     @Test
@@ -170,7 +183,7 @@ class IneffectiveLockTests {
             application.bean(AnyKey.class).write(new Order());
         }
 
-        assertThat(warnings()).singleElement().asString().contains("uses the identity of");
+        assertThat(warnings()).singleElement().asString().contains(LockProblem.POSSIBLE_IDENTITY_KEY.tag());
     }
 
     @Test
@@ -186,7 +199,7 @@ class IneffectiveLockTests {
             bean.projection(List.of("b", "c"));
         }
 
-        assertThat(warnings()).singleElement().asString().contains("one lock for a whole collection");
+        assertThat(warnings()).singleElement().asString().contains(LockProblem.COLLECTION_KEY.tag());
     }
 
     @Test
@@ -692,6 +705,14 @@ class IneffectiveLockTests {
     @StockLock
     static class OnClass {
         public void buy(String sku) {}
+    }
+
+    @StockLock
+    static class OnClassAndMethod extends Work {}
+
+    static class WaitWithoutUnit {
+        @DistributedLock(name = "stock", waitTime = "500")
+        void buy() {}
     }
 
     @StockLock

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.InvalidLockKeyException;
 import io.distlock.lock.LockKey;
@@ -230,6 +231,7 @@ class LockKeysTests {
                 method(),
                 MethodParameters.of(method(), null),
                 ExpressionVariables.of(beans),
+                Problems.withDefaults(false),
                 DistributedLockConfigurationException::new);
         return MethodExpression.parse(scope, "key", expression);
     }

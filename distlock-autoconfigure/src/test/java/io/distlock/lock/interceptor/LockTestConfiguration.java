@@ -9,10 +9,11 @@ import io.distlock.lock.interceptor.operation.LockSettings;
 import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.memory.MemoryLockStore;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionVariables;
 import java.util.HashMap;
 import java.util.Map;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Bean;
@@ -25,8 +26,8 @@ import org.springframework.core.env.Environment;
 class LockTestConfiguration {
 
     @Bean
-    static DistributedLockValidator validator(ObjectProvider<DistributedLockAdvisor> advisor, Environment environment) {
-        return new DistributedLockValidator(advisor::getObject, StrictMode.of(environment));
+    static DistributedLockValidator validator(ObjectProvider<DistributedLockAdvisor> advisor, BeanFactory beans) {
+        return new DistributedLockValidator(advisor::getObject, ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -41,7 +42,8 @@ class LockTestConfiguration {
             VersionManager versions,
             Stores stores,
             Settings settings,
-            Environment environment) {
+            Environment environment,
+            BeanFactory beans) {
         return new DistributedLockAdvisor(
                 0,
                 () -> new LockAdviceParts(
@@ -54,11 +56,12 @@ class LockTestConfiguration {
                                 name -> settings.byName.getOrDefault(name, LockSettings.NONE),
                                 environment::resolveRequiredPlaceholders,
                                 SpringTransactions.optimistic()::begins,
-                                ExpressionVariables.NONE),
+                                ExpressionVariables.NONE,
+                                ApplicationProblems.of(beans)),
                         new WorkThreads(
                                 Runnable::run, work -> work), // a test that brings a lock sees at once what follows
                         () -> WorkObserver.NONE,
-                        StrictMode.of(environment)));
+                        ApplicationProblems.of(beans)));
     }
 
     @Bean

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockLostException;
@@ -329,7 +330,9 @@ class LockTransactionTests {
         transaction.executeWithoutResult(status -> stock.insert(() -> {}));
         transaction.executeWithoutResult(status -> stock.insert(() -> {}));
 
-        assertThat(output).containsOnlyOnce("Lock 'stock' is acquired inside a REPEATABLE READ transaction");
+        assertThat(output)
+                .containsOnlyOnce(LockProblem.INSIDE_SNAPSHOT.tag())
+                .contains("Lock 'stock'", "REPEATABLE READ");
     }
 
     @Test
@@ -344,7 +347,9 @@ class LockTransactionTests {
         transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));
         transaction.executeWithoutResult(status -> stock.quote().block(TestTimeout.LIMIT));
 
-        assertThat(output).containsOnlyOnce("Lock 'stock' is acquired inside a REPEATABLE READ transaction");
+        assertThat(output)
+                .containsOnlyOnce(LockProblem.POSSIBLY_INSIDE_SNAPSHOT.tag())
+                .contains("Lock 'stock'", "REPEATABLE READ");
     }
 
     private int rows() {

@@ -2,6 +2,7 @@ package io.distlock.lock.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import java.time.LocalDate;
@@ -31,7 +32,8 @@ class StartChecksTests {
     void propertyThatASubclassMayHaveIsWarnedOf(CapturedOutput output) {
         Application.start(OfSubclass.class).close();
 
-        assertThat(output).contains("'skuu'", "unless a subclass does", "Did you mean 'sku'?");
+        assertThat(output)
+                .contains("'skuu'", AnnotationProblem.UNKNOWN_EXPRESSION_PROPERTY.tag(), "Did you mean 'sku'?");
     }
 
     @ParameterizedTest

@@ -1,8 +1,8 @@
 package io.distlock.boot3;
 
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.spring.ConfigurationException;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import io.distlock.spring.settings.ApplicationProblems;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.PriorityOrdered;
@@ -10,8 +10,6 @@ import org.springframework.util.ClassUtils;
 
 /** Stops an application that has activated a feature which needs Spring Boot 4, before any of its beans exists. */
 final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrdered {
-
-    private static final Log logger = LogFactory.getLog(UnsupportedFeatures.class);
 
     private static final String JTA = "io.distlock.txn.autoconfigure.xa.DistributedTransactionXaAutoConfiguration";
     private static final String GRPC = "io.distlock.txn.autoconfigure.grpc.GrpcBranchAutoConfiguration";
@@ -48,7 +46,11 @@ final class UnsupportedFeatures implements BeanFactoryPostProcessor, PriorityOrd
                             + " unchanged; or upgrade to Spring Boot 3.5.16.");
         }
         if (beans.containsBeanDefinition(LOCKS) && lacksLockRegistry(beans)) {
-            logger.warn(LockRegistryFailureAnalyzer.PROBLEM + " " + LockRegistryFailureAnalyzer.ACTION);
+            ApplicationProblems.of(beans)
+                    .report(
+                            ConfigProblem.LOCK_REGISTRY_UNSUPPORTED,
+                            LockRegistryFailureAnalyzer.PROBLEM,
+                            LockRegistryFailureAnalyzer.ACTION);
         }
     }
 

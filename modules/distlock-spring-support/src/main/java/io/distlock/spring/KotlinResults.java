@@ -1,11 +1,10 @@
 package io.distlock.spring;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
@@ -15,8 +14,6 @@ import org.springframework.util.ClassUtils;
  * may already be complete, such as a sequence over a list. Stateless.
  */
 public final class KotlinResults {
-
-    private static final Log logger = LogFactory.getLog(KotlinResults.class);
 
     public static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
@@ -40,13 +37,14 @@ public final class KotlinResults {
     }
 
     /** Checks the return type and its type arguments. */
-    public static void check(String annotation, Method method, Class<?> targetClass, StrictMode strict) {
+    public static void check(String annotation, Method method, Class<?> targetClass, Problems problems) {
         ResolvableType returned = resultType(method, targetClass);
         if (isLazy(returned.toClass()) || Stream.of(returned.getGenerics()).anyMatch(type -> isLazy(type.toClass()))) {
-            strict.report(
-                    logger,
-                    "%s on %s does not cover work that runs after the method returns %s."
-                            .formatted(annotation, ClassUtils.getQualifiedMethodName(method), returned),
+            problems.report(
+                    AnnotationProblem.LAZY_RESULT,
+                    annotation,
+                    ClassUtils.getQualifiedMethodName(method),
+                    returned,
                     annotation.equals("@DistributedLock")
                                     && returned.toClass().getName().equals(FLOW)
                             ? "Add the dependency org.jetbrains.kotlinx:kotlinx-coroutines-reactor."

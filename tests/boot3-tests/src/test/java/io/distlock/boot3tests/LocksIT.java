@@ -14,6 +14,7 @@ import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.RedisServers;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperServer;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
@@ -162,7 +163,7 @@ class LocksIT {
 
     @Test
     void missingLockRegistryIsReported(CapturedOutput output) {
-        assertThat(output).contains("no LockRegistry bean for Spring Integration 6");
+        assertThat(output).contains(ConfigProblem.LOCK_REGISTRY_UNSUPPORTED.tag());
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.distlock.devservers.FreePorts;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -226,7 +227,7 @@ class ServicesIT {
     void commitAfterACheckedExceptionIsReported(CapturedOutput output) {
         assertThatThrownBy(checkout::failChecked).isInstanceOf(IOException.class);
 
-        assertThat(output).contains("checked exceptions do not roll back");
+        assertThat(output).contains(TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag());
     }
 
     @Test

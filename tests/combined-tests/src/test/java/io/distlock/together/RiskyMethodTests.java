@@ -2,6 +2,8 @@ package io.distlock.together;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionInDoubtException;
@@ -41,7 +43,8 @@ class RiskyMethodTests {
     void eachStarterRejectsLazyKotlinResultsInStrictMode(String other) {
         YamlApplication.with("strict: true", other)
                 .withBean(KotlinService.class)
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("returns kotlin"));
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining(AnnotationProblem.LAZY_RESULT.tag()));
     }
 
     @Test
@@ -57,7 +60,8 @@ class RiskyMethodTests {
                 .hasNotFailed());
 
         assertThat(output)
-                .containsOnlyOnce("Checkout.wrong catches")
+                .containsOnlyOnce(TransactionProblem.WRONG_IN_DOUBT_EXCEPTION.tag())
+                .contains("Checkout.wrong")
                 .doesNotContain("Checkout.both", "Checkout.unrelated");
     }
 

@@ -111,6 +111,8 @@ class YamlSettingsTests {
     @CsvSource({
         "zookeeper.connection-string, zookeeper.connect-string",
         "fencing.enabled, fencing.jdbc.enabled",
+        "services, txn.services",
+        "transaction.timeout, txn.timeout",
         "lease, lease-time",
         "lease.time, lease-time",
         "txn.http.targets.stock.uri, txn.http.targets.stock.url",

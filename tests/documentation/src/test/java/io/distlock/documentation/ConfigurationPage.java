@@ -16,7 +16,7 @@ final class ConfigurationPage {
             and [consensus](../locks/consensus.md).
             Write durations as `5s`, `500ms` or ISO-8601. A bare number means milliseconds and logs a warning.
             Booleans accept `true`/`false`, `yes`/`no`, `on`/`off` and `1`/`0`; empty means the default. Comma-separated values
-            also accept YAML lists. See [strict mode](strict-mode.md) for unknown properties.
+            also accept YAML lists. An [unknown property](problems.md#configunknown-property) logs a warning.
             """;
 
     private static final String MAP = "java.util.Map<java.lang.String,";
@@ -25,9 +25,13 @@ final class ConfigurationPage {
 
     static String of(List<ConfigurationMetadataProperty> properties) {
         return HEAD
-                + section("Locks", properties, id -> isOurs(id) && !isTransaction(id) && !isConsensus(id))
+                + section(
+                        "Locks",
+                        properties,
+                        id -> isOurs(id) && !isTransaction(id) && !isConsensus(id) && !isDiagnostics(id))
                 + section("Transactions", properties, id -> isOurs(id) && isTransaction(id))
                 + section("Consensus", properties, id -> isOurs(id) && isConsensus(id))
+                + section("Problems", properties, ConfigurationPage::isDiagnostics)
                 + section("Actuator", properties, id -> !isOurs(id));
     }
 
@@ -37,6 +41,10 @@ final class ConfigurationPage {
 
     private static boolean isTransaction(String id) {
         return id.startsWith("distlock.txn.");
+    }
+
+    private static boolean isDiagnostics(String id) {
+        return id.startsWith("distlock.diagnostics.");
     }
 
     private static boolean isConsensus(String id) {

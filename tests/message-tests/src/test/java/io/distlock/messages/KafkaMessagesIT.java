@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.List;
@@ -33,7 +34,7 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
 
     private static final StreamShop.Order TEA = new StreamShop.Order("tea", 3);
     private static final String TEA_AS_JSON = "{\"sku\":\"tea\",\"pieces\":3}";
-    private static final String ENCODED_TWICE = "Spring Cloud Stream's Kafka binder inherits";
+    private static final String ENCODED_TWICE = MessageProblem.BINDER_SERIALIZER.tag();
 
     @Override
     TestKafka startBroker() {

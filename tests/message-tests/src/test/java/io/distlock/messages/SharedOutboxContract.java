@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +69,8 @@ abstract class SharedOutboxContract {
                 .containsAll(sent);
         assertThat(output.getAll()
                         .lines()
-                        .filter(line ->
-                                line.contains("was stored for") && sent.stream().anyMatch(line::contains)))
+                        .filter(line -> line.contains(MessageProblem.OTHER_CLUSTER.tag())
+                                && sent.stream().anyMatch(line::contains)))
                 .hasSize(isOther ? 1 : 0);
         assertThat(output).as("the defaults of Spring Boot skip nothing").doesNotContain("withTemplate()");
     }

@@ -1,6 +1,9 @@
 package io.distlock.generated;
 
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Manager;
@@ -12,25 +15,30 @@ import java.util.stream.Stream;
 
 /** A warning or rejection that allows a difference in the steps that it is about. Any other message allows none. */
 enum Excuse {
-    OWN_MANAGER("transaction manager that is not a bean"),
-    SECOND_COMMIT("commits on a second connection"),
-    CLOSED_WITHOUT_COMMIT("closes a connection of .* without committing"),
-    ENTITY_OUTSIDE_TRANSACTION("changes a JPA entity outside any local transaction"),
-    OUTDATED_ENTITY("with SQL while it has a JPA entity of that table"),
-    OUTDATED_AFTER_JDBC("runs after JPA methods of the same distributed transaction"),
+    OWN_MANAGER(JoinedProblem.UNOBSERVED_MANAGER),
+    SECOND_COMMIT(JoinedProblem.SECOND_CONNECTION_COMMIT),
+    CLOSED_WITHOUT_COMMIT(JoinedProblem.CLOSED_WITHOUT_COMMIT),
+    ENTITY_OUTSIDE_TRANSACTION(JoinedProblem.ENTITY_CHANGE_SURVIVES),
+    OUTDATED_ENTITY(JoinedProblem.OUTDATED_ENTITY),
+    OUTDATED_AFTER_JDBC(LocalProblem.SQL_AFTER_JPA),
     /** The local mode cannot see a transaction that such a manager begins, and therefore has no message. */
     OWN_TRANSACTION(""),
-    AUTO_COMMITTED("ran SQL outside any @Transactional method and rolled back"),
-    ABORTED_BRANCH("current transaction is aborted|A statement failed outside any local transaction"),
+    AUTO_COMMITTED(LocalProblem.SQL_WITHOUT_TRANSACTION),
+    ABORTED_BRANCH("current transaction is aborted|" + Pattern.quote(JoinedProblem.FAILED_STATEMENT.tag())),
     /** After a partial rollback of an insert, InnoDB keeps a gap lock that blocks other inserts. */
-    GAP_LOCK("timed out on a row lock"),
-    SHARED_ROLLBACK("would also undo the work of another connection"),
+    GAP_LOCK(JoinedProblem.BLOCKED_BY_OWN_BRANCH),
+    SHARED_ROLLBACK(JoinedProblem.SHARED_ROLLBACK),
     /** As in one enclosing transaction, the local mode cannot undo a single method. */
     FAILED_METHOD("Local transaction of .* was rolled back|already marked as rollback-only"),
     JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread");
 
     private final Pattern message;
 
+    Excuse(Problem problem) {
+        this(Pattern.quote(problem.tag()));
+    }
+
+    /** For the exceptions of Spring and of databases. */
     Excuse(String message) {
         this.message = Pattern.compile(message);
     }

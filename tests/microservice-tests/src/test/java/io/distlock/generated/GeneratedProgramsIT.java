@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Client;
 import io.distlock.generated.Options.Database;
@@ -126,7 +127,8 @@ class GeneratedProgramsIT {
                         program,
                         mode -> mode == Mode.ALONE
                                 ? alone
-                                : new Observation(alone.aspects(), List.of("commits on a second connection"))
+                                : new Observation(
+                                                alone.aspects(), List.of(JoinedProblem.SECOND_CONNECTION_COMMIT.tag()))
                                         .keeping(Aspect.ROWS, row -> !row.contains(path)))
                 .judge(Mode.INITIATOR_COMMIT);
 

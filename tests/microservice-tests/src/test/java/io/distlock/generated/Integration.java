@@ -2,8 +2,10 @@ package io.distlock.generated;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.generated.Options.Client;
+import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
+import io.distlock.generated.Options.Update;
 import io.distlock.generated.Options.View;
 import java.util.List;
 import org.springframework.transaction.annotation.Propagation;
@@ -86,6 +88,12 @@ enum Integration {
         }
         // It would abort the enclosing transaction, whose results are the model for deferred callbacks.
         if (step.is("failingStatement")) {
+            return true;
+        }
+        // Its SQL commits at once, with a warning, while the cache discards the put at a rollback.
+        if (step.hasAny(Item.TRANSACTION_AWARE)
+                && step.hasAny(Update.PUT, Update.CACHING)
+                && !position.hasTransaction()) {
             return true;
         }
         // JPA is rejected outside a local transaction.

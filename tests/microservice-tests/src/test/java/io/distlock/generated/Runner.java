@@ -37,6 +37,7 @@ final class Runner implements AutoCloseable {
         caller = Application.caller(server, callerPort, service);
         local = Application.local(server);
         warnings = new Warnings();
+        Stream.of(service, caller, local).forEach(application -> warnings.observe(application.context));
     }
 
     Observation run(Consumer<Work> program, Mode mode) {
@@ -46,13 +47,13 @@ final class Runner implements AutoCloseable {
         EntityCache entityCache = new EntityCache(application.context);
         caches.reset();
         entityCache.reset();
-        warnings.take(application.context.getBeanFactory());
+        warnings.take();
 
         List<String> failure = failureOf(() -> execute(() -> program.accept(work), work, mode));
         List<String> leaks = mode.isLocal() ? application.takeLeakedConnections() : List.of();
         application.awaitIdle();
 
-        List<String> logged = warnings.take(application.context.getBeanFactory());
+        List<String> logged = warnings.take();
         Map<Aspect, List<String>> seen = new EnumMap<>(Aspect.class);
         Stream.of(Aspect.values()).forEach(aspect -> seen.put(aspect, work.journal.get(aspect)));
         seen.put(Aspect.EXCEPTION, failure);

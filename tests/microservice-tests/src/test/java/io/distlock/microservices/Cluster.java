@@ -34,7 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Starts services with a database each, and is their service registry. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
 
     private final DatabaseServer database = DatabaseServer.start(
             DatabaseServer.isPostgres()
@@ -47,7 +47,7 @@ final class Cluster implements AutoCloseable {
     private volatile boolean listsDeadInstance;
 
     /** For tests of one mode: a service runs under JTA, unless it is started with another configuration. */
-    Cluster() {
+    public Cluster() {
         this(service -> ServiceMode.JTA);
     }
 
@@ -56,12 +56,12 @@ final class Cluster implements AutoCloseable {
     }
 
     /** For tests that pass in every {@link ServiceMode}. By default, these services join their connections and the others use JTA. */
-    static Cluster joining(String... services) {
+    public static Cluster joining(String... services) {
         return new Cluster(service ->
                 (List.of(services).contains(service) ? ServiceMode.JOINED : ServiceMode.JTA).unlessOverridden());
     }
 
-    ConfigurableApplicationContext start(String service, Class<?> application, String... properties) {
+    public ConfigurableApplicationContext start(String service, Class<?> application, String... properties) {
         ConfigurableApplicationContext instance = new SpringApplicationBuilder(application)
                 .initializers(context -> context.getBeanFactory().registerSingleton("registry", new Registry()))
                 .properties(modes.apply(service).configuration())
@@ -73,44 +73,44 @@ final class Cluster implements AutoCloseable {
         return instance;
     }
 
-    DatabaseServer database() {
+    public DatabaseServer database() {
         return database;
     }
 
     /** Connects to the database of a service, outside its pool. */
-    JdbcClient jdbc(String service) {
+    public JdbcClient jdbc(String service) {
         return JdbcClient.create(DatabaseUrl.dataSource(url(service)));
     }
 
     /** A port that refuses connections. It stays bound, so that no server of another test takes it. */
-    int closedPort() {
+    public int closedPort() {
         return reservedPort.getLocalPort();
     }
 
-    void awaitNothingPrepared() {
+    public void awaitNothingPrepared() {
         eventually(() -> assertThat(database.preparedTransactions()).isZero());
     }
 
     /** Until closed, the registry also lists an instance that accepts no connections. */
-    AutoCloseable listDeadInstance() {
+    public AutoCloseable listDeadInstance() {
         listsDeadInstance = true;
         return () -> listsDeadInstance = false;
     }
 
-    static void inTransaction(ApplicationContext initiator, Runnable work) throws Exception {
+    public static void inTransaction(ApplicationContext initiator, Runnable work) throws Exception {
         initiator
                 .getBean(TransactionCoordinator.class)
                 .execute(TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT), Executors.callable(work));
     }
 
-    static void eventually(ThrowingRunnable assertion) {
+    public static void eventually(ThrowingRunnable assertion) {
         await().atMost(TestTimeout.LIMIT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(assertion);
     }
 
-    static URI address(ConfigurableApplicationContext instance) {
+    public static URI address(ConfigurableApplicationContext instance) {
         return URI.create("http://127.0.0.1:" + instance.getEnvironment().getRequiredProperty("local.server.port"));
     }
 
@@ -125,7 +125,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    String url(String service) {
+    public String url(String service) {
         if (databases.add(service)) {
             database.createDatabase(service + "_db");
         }

@@ -18,7 +18,7 @@ import org.springframework.web.client.RestClient;
 /** Records an ID, and passes it to the services in the property {@code callees}. The last one passes "unlisted" to an unlisted service. */
 @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
 @Import(ForwardingService.Calls.class)
-class ForwardingService {
+public class ForwardingService {
 
     @Bean
     @LoadBalanced
@@ -26,7 +26,7 @@ class ForwardingService {
         return RestClient.builder();
     }
 
-    static List<String> ids(Cluster cluster, String service) {
+    public static List<String> ids(Cluster cluster, String service) {
         return cluster.jdbc(service)
                 .sql("SELECT id FROM calls")
                 .query((row, number) -> row.getString(1))
@@ -34,7 +34,7 @@ class ForwardingService {
     }
 
     @RestController
-    static class Calls {
+    public static class Calls {
 
         private final JdbcClient jdbc;
         private final RestClient client;

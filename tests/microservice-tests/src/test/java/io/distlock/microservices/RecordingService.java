@@ -13,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.HttpStatus;
@@ -28,20 +30,26 @@ import org.springframework.web.server.ResponseStatusException;
 /** A called service that inserts one row for each call, over HTTP or gRPC. The prefix of the id selects a fault. */
 @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
 @Import(RecordingService.Calls.class)
-class RecordingService {
+public class RecordingService {
 
-    static final MethodDescriptor<StringValue, StringValue> UNARY = method("Record", MethodDescriptor.MethodType.UNARY);
-    static final MethodDescriptor<StringValue, StringValue> STREAMING =
+    public static final MethodDescriptor<StringValue, StringValue> UNARY =
+            method("Record", MethodDescriptor.MethodType.UNARY);
+    public static final MethodDescriptor<StringValue, StringValue> STREAMING =
             method("Stream", MethodDescriptor.MethodType.SERVER_STREAMING);
 
     /** Releases a call whose id starts with "blocked". */
-    static final Semaphore GATE = new Semaphore(0);
+    public static final Semaphore GATE = new Semaphore(0);
 
     /** The completion status of each call whose id starts with "observed". */
-    static final Map<String, Integer> STATUSES = new ConcurrentHashMap<>();
+    public static final Map<String, Integer> STATUSES = new ConcurrentHashMap<>();
 
     /** The ids of the calls whose request described the earlier writes of its transaction. */
-    static final Set<String> INFORMED = ConcurrentHashMap.newKeySet();
+    public static final Set<String> INFORMED = ConcurrentHashMap.newKeySet();
+
+    @Bean
+    CacheManager cacheManager() {
+        return new ConcurrentMapCacheManager();
+    }
 
     @Bean
     BindableService grpcCalls(Calls calls) {
@@ -65,12 +73,14 @@ class RecordingService {
     }
 
     @RestController
-    static class Calls {
+    public static class Calls {
 
         private final JdbcClient jdbc;
+        private final CacheManager caches;
 
-        Calls(JdbcClient jdbc) {
+        Calls(JdbcClient jdbc, CacheManager caches) {
             this.jdbc = jdbc;
+            this.caches = caches;
             jdbc.sql("CREATE TABLE IF NOT EXISTS calls (id VARCHAR(80))").update();
         }
 
@@ -86,6 +96,9 @@ class RecordingService {
             }
             if (id.startsWith("blocked")) {
                 GATE.acquireUninterruptibly();
+            }
+            if (id.startsWith("cached")) {
+                caches.getCache("calls").get(id, () -> "recorded");
             }
             if (id.startsWith("observed")) {
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

@@ -16,7 +16,7 @@ import org.springframework.context.ApplicationContext;
  * How the databases of a service join transactions. Tests mix the modes among their services, unless {@code -Dservices.mode=jta} or
  * {@code joined} selects one for all.
  */
-enum ServiceMode {
+public enum ServiceMode {
     JTA("application"),
     JOINED("joined");
 
@@ -26,22 +26,22 @@ enum ServiceMode {
         this.configName = configName;
     }
 
-    ServiceMode unlessOverridden() {
+    public ServiceMode unlessOverridden() {
         String selected = System.getProperty("services.mode", "");
         return selected.isEmpty() ? this : valueOf(selected.toUpperCase(Locale.ROOT));
     }
 
-    ServiceMode other() {
+    public ServiceMode other() {
         return this == JTA ? JOINED : JTA;
     }
 
     /** The property that selects this mode's configuration file. */
-    String configuration() {
+    public String configuration() {
         return "spring.config.name=" + configName;
     }
 
     /** The properties that select this mode without a configuration file. */
-    Map<String, String> properties() {
+    public Map<String, String> properties() {
         return switch (this) {
             case JTA ->
                 Map.of(
@@ -54,7 +54,7 @@ enum ServiceMode {
     }
 
     /** Creates a pool for the application's mode, with the settings of {@code spring.datasource.hikari}. */
-    static DataSource dataSource(ApplicationContext application, String url, String user) throws Exception {
+    public static DataSource dataSource(ApplicationContext application, String url, String user) throws Exception {
         if (application.getEnvironment().getProperty("distlock.txn.xa.enabled", Boolean.class, false)) {
             XADataSource database = DatabaseUrl.xaDataSource(url);
             new BeanWrapperImpl(database).setPropertyValue("user", user);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -48,7 +49,7 @@ class DynamicRouteChangeTests {
     void writeToASecondDatabaseIsRejected(String second) {
         assertThatThrownBy(() -> writeTo("east", second))
                 .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContaining("selects another target");
+                .hasMessageContaining(LocalProblem.SECOND_ROUTE.tag());
 
         assertThat(rows("east")).isZero();
     }

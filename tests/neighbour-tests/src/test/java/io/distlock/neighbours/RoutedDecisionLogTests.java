@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.log.jdbc.DecisionLogSchema;
 import io.distlock.txn.spi.DecisionLog;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +82,7 @@ class RoutedDecisionLogTests {
     void strictModeRejectsTheRouter() {
         runner.withPropertyValues("distlock.strict=true").run(context -> assertThat(context)
                 .getFailure()
+                .hasStackTraceContaining(DatabaseProblem.VARIABLE_LOG.tag())
                 .hasStackTraceContaining("routes between several data sources"));
     }
 
@@ -95,7 +98,7 @@ class RoutedDecisionLogTests {
 
         assertThat(output)
                 .containsPattern(
-                        "WARN.*The decision log shares the application's connections.*distlock.txn.log.jdbc.url");
+                        "WARN.*distlock.txn.log.jdbc.url.*" + Pattern.quote(DatabaseProblem.SHARED_LOG_POOL.tag()));
     }
 
     private static DataSource database() {

@@ -1,7 +1,9 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
-import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 
 /** Auto-configuration that tells at the start that there are no distributed transactions, as a property says so. Makes no beans. */
@@ -9,9 +11,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 @ConditionalOnSwitch(value = "distlock.txn.enabled", havingValue = false)
 public final class DistributedTransactionDisabledAutoConfiguration {
 
-    DistributedTransactionDisabledAutoConfiguration() {
-        LoggerFactory.getLogger(getClass())
-                .warn(
-                        "distlock.txn.enabled is false: methods with @DistributedTransaction run without their transactions");
+    DistributedTransactionDisabledAutoConfiguration(BeanFactory beans) {
+        ApplicationProblems.of(beans).report(TransactionProblem.DISABLED);
     }
 }

@@ -66,8 +66,12 @@ public record DistributedTransactionProperties(
         if (lockWait != null
                 && (lockWait.compareTo(Duration.ofMillis(1)) < 0 || lockWait.compareTo(Duration.ofDays(1)) > 0)) {
             throw new IllegalArgumentException(
-                    "distlock.txn.lock-wait is %s, must be between 1 ms and 1 day. Leave it unset for no limit"
-                            .formatted(lockWait));
+                    "distlock.txn.lock-wait is %s, must be between 1 ms and 1 day. Leave it unset for %s"
+                            .formatted(
+                                    lockWait,
+                                    services.isEmpty()
+                                            ? "no limit"
+                                            : "the default of " + SERVICES_LOCK_WAIT.toSeconds() + " s"));
         }
         if (timeout.compareTo(recovery.patience()) >= 0) {
             throw new IllegalArgumentException(

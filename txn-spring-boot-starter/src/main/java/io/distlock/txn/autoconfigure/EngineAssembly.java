@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ProcessName;
 import io.distlock.txn.engine.EngineOptions;
 import io.distlock.txn.engine.EngineRuntime;
@@ -32,6 +33,10 @@ final class EngineAssembly {
     private final boolean virtualThreads;
     private final Contributions contributions;
     private final OutcomeHistory history;
+    private final Problems problems;
+
+    /** The integration and the services, for the startup line. */
+    private final String summary;
 
     EngineAssembly(
             DecisionLogs logs,
@@ -39,7 +44,11 @@ final class EngineAssembly {
             String process,
             boolean virtualThreads,
             Contributions contributions,
-            OutcomeHistory history) {
+            OutcomeHistory history,
+            Problems problems,
+            String summary) {
+        this.summary = summary;
+        this.problems = problems;
         this.history = history;
         this.logs = logs;
         this.properties = properties;
@@ -103,16 +112,26 @@ final class EngineAssembly {
                 branch -> customizers.stream().anyMatch(customizer -> customizer.isOverdue(name, branch)),
                 RunningEngine.foreignLogs(name, customizers));
         RunningEngine running = new RunningEngine(
-                name, engine, recovery, new Resolver(setup), created, calls, participants, threads, customizers);
+                name,
+                engine,
+                recovery,
+                new Resolver(setup),
+                created,
+                calls,
+                participants,
+                threads,
+                customizers,
+                problems);
         for (TransactionEngineCustomizer customizer : customizers) {
             customizer.started(running);
         }
         recovery.start();
         log.info(
-                "Transactions are decided in log '{}'{}; this process is {}",
+                "Transactions are decided in log '{}'{}; this process is {}; {}",
                 name,
                 created.place().isEmpty() ? "" : " (" + created.place() + ")",
-                ProcessName.withVersion(process));
+                ProcessName.withVersion(process),
+                summary);
         created.log().ping().exceptionally(failure -> {
             log.warn(
                     "Decision log '{}' does not respond, no transaction can begin before it does: {}",

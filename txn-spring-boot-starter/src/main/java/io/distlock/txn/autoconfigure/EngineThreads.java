@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties.Participants;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /** The threads of one engine: a timer, and bounded pools for calls that block. Idle pools have no threads. Thread-safe. */
@@ -34,10 +34,13 @@ final class EngineThreads {
     EngineThreads(String log, Participants settings, boolean virtual, List<TransactionEngineCustomizer> customizers) {
         this.settings = settings;
         this.customizers = customizers;
-        this.timer = new ScheduledThreadPoolExecutor(TIMER_THREADS, named("distlock-txn-%s-timer-".formatted(log)));
+        this.timer = new ScheduledThreadPoolExecutor(
+                TIMER_THREADS, DaemonThreads.numbered("distlock-txn-%s-timer-".formatted(log)));
         timer.setRemoveOnCancelPolicy(true);
         String prefix = "distlock-txn-%s-call-".formatted(log);
-        this.callThreads = virtual ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory() : named(prefix);
+        this.callThreads = virtual
+                ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory()
+                : DaemonThreads.numbered(prefix);
         this.calls = newCallPool();
     }
 
@@ -93,14 +96,5 @@ final class EngineThreads {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static ThreadFactory named(String prefix) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, prefix + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

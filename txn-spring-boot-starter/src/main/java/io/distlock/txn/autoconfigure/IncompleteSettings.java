@@ -1,23 +1,35 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.ConfiguredProperties;
 import io.distlock.spring.settings.BooleanProperty;
 import java.util.List;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /** Reports settings for remote calls that have no effect, because calls would then leave their transactions unnoticed. */
 final class IncompleteSettings {
 
-    private static final Log logger = LogFactory.getLog(IncompleteSettings.class);
     private static final String ENABLED = "distlock.txn.http.enabled";
     private static final List<String> DETAILS = List.of("services", "targets", "secret", "keys");
 
+    private static final Pattern SERVICES = Pattern.compile("(?i)((?:.*[._])?txn[._]services)(?:\\[\\d+]|_\\d+_?)?");
+
     private IncompleteSettings() {}
 
-    static void check(DistributedTransactionProperties properties, Environment environment) {
+    static void check(DistributedTransactionProperties properties, Environment environment, Problems problems) {
+        if (properties.services().isEmpty()) {
+            misplacedServices(environment)
+                    .ifPresent(name -> problems.report(TransactionProblem.MISPLACED_SERVICES, name));
+        }
         if (!properties.services().isEmpty()
                 || BooleanProperty.read(environment, ENABLED).isPresent()) {
             return;
@@ -32,9 +44,21 @@ final class IncompleteSettings {
                 .map("distlock.txn.http."::concat)
                 .filter(name -> ConfiguredProperties.isSet(name, environment))
                 .findFirst()
-                .ifPresent(name -> logger.warn(
-                        ("%s is set, but %s is not, so a rollback does not undo calls to other services. Set it to true, or to false"
-                                        + " if that is intended.")
-                                .formatted(name, ENABLED)));
+                .ifPresent(name -> problems.report(CallProblem.NOT_ENABLED, name));
+    }
+
+    private static Optional<String> misplacedServices(Environment environment) {
+        if (!(environment instanceof ConfigurableEnvironment configurable)) {
+            return Optional.empty();
+        }
+        return configurable.getPropertySources().stream()
+                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
+                        ? Stream.of(listed.getPropertyNames())
+                        : Stream.empty())
+                .map(SERVICES::matcher)
+                .filter(Matcher::matches)
+                .map(name -> name.group(1))
+                .filter(name -> !name.replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY))
+                .findFirst();
     }
 }

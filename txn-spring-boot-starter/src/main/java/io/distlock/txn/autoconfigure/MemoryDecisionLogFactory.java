@@ -5,18 +5,16 @@ import io.distlock.txn.log.memory.MemoryDecisions;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes logs in memory, where that is allowed. What one life of the context has decided is known in the next. Thread-safe. */
 final class MemoryDecisionLogFactory implements DecisionLogFactory {
 
-    private static final Logger log = LoggerFactory.getLogger(MemoryDecisionLogFactory.class);
-
+    private final Runnable onUse;
     private final boolean allowed;
     private final MemoryDecisions decisions = new MemoryDecisions(new SecureRandom());
 
-    MemoryDecisionLogFactory(boolean allowed) {
+    MemoryDecisionLogFactory(boolean allowed, Runnable onUse) {
+        this.onUse = onUse;
         this.allowed = allowed;
     }
 
@@ -43,7 +41,7 @@ final class MemoryDecisionLogFactory implements DecisionLogFactory {
     @Override
     public Created create(String process, ScheduledExecutorService timer) {
         validate();
-        log.warn("Decisions of distributed transactions are kept in memory: a crash leaves prepared branches in doubt");
+        onUse.run();
         MemoryDecisionLog memory = new MemoryDecisionLog(decisions, process, InstantSource.system());
         return new Created(memory, memory::close);
     }

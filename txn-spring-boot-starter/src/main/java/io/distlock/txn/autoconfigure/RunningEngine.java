@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
@@ -7,6 +8,7 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionEngine;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.engine.TransactionReport;
 import io.distlock.txn.recovery.Recovery;
 import io.distlock.txn.recovery.Resolver;
@@ -44,6 +46,7 @@ public final class RunningEngine {
     private final DecisionLogFactory.Created created;
     private final BranchCalls calls;
     private final List<TransactionParticipant> participants;
+    private final Problems problems;
     private final EngineThreads threads;
     private final List<TransactionEngineCustomizer> customizers;
     private final Set<TransactionId> awaited = ConcurrentHashMap.newKeySet();
@@ -57,7 +60,9 @@ public final class RunningEngine {
             BranchCalls calls,
             List<TransactionParticipant> participants,
             EngineThreads threads,
-            List<TransactionEngineCustomizer> customizers) {
+            List<TransactionEngineCustomizer> customizers,
+            Problems problems) {
+        this.problems = problems;
         this.name = name;
         this.engine = engine;
         this.recovery = recovery;
@@ -67,6 +72,11 @@ public final class RunningEngine {
         this.participants = List.copyOf(participants);
         this.threads = threads;
         this.customizers = List.copyOf(customizers);
+    }
+
+    /** The reporter of the application. */
+    public Problems problems() {
+        return problems;
     }
 
     /** Name of its log, as annotations give it. */
@@ -120,7 +130,11 @@ public final class RunningEngine {
 
     /** Begins a transaction, as {@link TransactionEngine#begin} does, if no customizer refuses. */
     public Transaction begin(TransactionOptions options) {
-        Supplier<Transaction> begin = () -> engine.begin(options);
+        Supplier<Transaction> begin = () -> {
+            Transaction begun = engine.begin(options);
+            TransactionProblems.of(begun).reportTo(problems);
+            return begun;
+        };
         for (TransactionEngineCustomizer customizer : customizers) {
             Supplier<Transaction> inner = begin;
             begin = () -> customizer.begin(name, options, inner);

@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
 import io.distlock.spring.settings.BooleanProperty;
-import io.distlock.spring.settings.StrictMode;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -13,6 +12,9 @@ public final class ServiceList {
 
     public static final String PROPERTY = "distlock.txn.services";
     public static final String INDEPENDENT = "distlock.txn.independent-services";
+
+    /** The property source with which a test that has no secret runs without the other services. */
+    public static final String TEST_DEFAULTS = "distlockTestDefaults";
 
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,48}");
 
@@ -30,15 +32,7 @@ public final class ServiceList {
 
     /** Whether the application's own pools join distributed transactions, without JTA. */
     public static boolean joinConnections(Environment environment) {
-        return areListed(environment)
-                && !BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false)
-                && BooleanProperty.read(environment, "distlock.txn.local.enabled")
-                        .orElse(true);
-    }
-
-    /** Reports work that would not be atomic. With listed services, it rejects such work by default. */
-    public static StrictMode atomicity(Environment environment) {
-        return areListed(environment) ? StrictMode.impliedBy(PROPERTY, environment) : StrictMode.of(environment);
+        return Integration.of(environment) == Integration.JOINED;
     }
 
     /** Trims and checks the bound names. */

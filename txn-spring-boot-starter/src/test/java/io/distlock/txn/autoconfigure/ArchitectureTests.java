@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.sql.DatabaseMetaData;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -95,4 +96,17 @@ class ArchitectureTests {
             .accessTargetWhere(
                     target(owner(assignableTo(CompletableFuture.class))).and(target(nameMatching("get|join"))))
             .because("these methods run other tasks of the common pool on the waiting thread; use Waits");
+
+    @ArchTest
+    static final ArchRule onlyDatabaseProductReadsTheNameOfTheProduct =
+            noClasses().should().callMethod(DatabaseMetaData.class, "getDatabaseProductName");
+
+    /** They still throw the problems that are always rejected, because those decide what commits. */
+    @ArchTest
+    static final ArchRule classesThatCommitLeaveReportingToChecks = noClasses()
+            .that()
+            .haveNameMatching(".*\\.(JoinedTransaction|LocalTransactionStack|JoinedScope|LocalTransactionBranch)")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleNameEndingWith("Problems");
 }

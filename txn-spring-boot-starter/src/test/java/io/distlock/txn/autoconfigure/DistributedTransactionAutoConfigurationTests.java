@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
@@ -24,12 +25,15 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -184,6 +188,23 @@ class DistributedTransactionAutoConfigurationTests {
                 .hasNotFailed()
                 .doesNotHaveBean(TransactionEngines.class)
                 .doesNotHaveBean(TransactionCoordinator.class));
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void disabledIsReported(CapturedOutput output) {
+        runner.withConfiguration(AutoConfigurations.of(DistributedTransactionDisabledAutoConfiguration.class))
+                .withPropertyValues("distlock.txn.enabled=false")
+                .run(context -> assertThat(output).containsOnlyOnce(TransactionProblem.DISABLED.tag()));
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void memoryLogIsReported(CapturedOutput output) {
+        runner.withPropertyValues(MEMORY)
+                .run(context -> context.getBean(TransactionEngines.class).engine(""));
+
+        assertThat(output).containsOnlyOnce(TransactionProblem.MEMORY_LOG.tag());
     }
 
     @Test

@@ -6,6 +6,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
@@ -119,7 +121,7 @@ class ServiceListTests {
                 .withPropertyValues("distlock.strict=true", "distlock.txn.http.services=order, stock")
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).contains("distlock.txn.http.services is set, but distlock.txn.http.enabled is not");
+        assertThat(output).contains(CallProblem.NOT_ENABLED.tag(), "distlock.txn.http.services is set");
     }
 
     @Test
@@ -132,13 +134,13 @@ class ServiceListTests {
                     context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
             coordinator.execute(TransactionOptions.of("parallel").withTimeout(TestTimeout.LIMIT), () -> {
                 query.run();
-                assertThat(output).doesNotContain("uses the database on the thread");
+                assertThat(output).doesNotContain(JoinedProblem.OTHER_THREAD.tag());
                 return CompletableFuture.runAsync(query, coordinator.propagating(task -> new Thread(task).start()))
                         .get();
             });
         });
 
-        assertThat(output).contains("Transaction 'parallel' uses the database on the thread of an executor");
+        assertThat(output).contains(JoinedProblem.OTHER_THREAD.tag(), "Transaction 'parallel'");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.DaemonThreads;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -7,10 +8,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -34,7 +33,8 @@ public record EngineRuntime(
 
     /** Real time, one timer thread and up to 32 callback threads, all daemons that end when idle or with the engine. */
     static EngineRuntime system() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads("distlock-timer"));
+        ScheduledThreadPoolExecutor timer =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-timer-"));
         timer.setRemoveOnCancelPolicy(true);
         ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
                 CALLBACK_THREADS_MAX,
@@ -43,7 +43,7 @@ public record EngineRuntime(
                 TimeUnit.SECONDS,
                 // holds at most a completion for each waiter and a message for each holder, which are bounded
                 new LinkedBlockingQueue<>(),
-                threads("distlock-callback"));
+                DaemonThreads.numbered("distlock-callback-"));
         callbacks.allowCoreThreadTimeOut(true);
         return new EngineRuntime(timer, System::nanoTime, InstantSource.system(), callbacks, new SecureRandom());
     }
@@ -53,14 +53,5 @@ public record EngineRuntime(
         if (callbacks instanceof ExecutorService service) {
             service.shutdown();
         }
-    }
-
-    private static ThreadFactory threads(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

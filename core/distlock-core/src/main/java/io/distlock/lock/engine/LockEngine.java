@@ -1,6 +1,9 @@
 package io.distlock.lock.engine;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
@@ -57,7 +60,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
     private final KeyQueues queues;
     private final Runnable afterClose;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicBoolean warnedOfKeepIdle = new AtomicBoolean();
+    private volatile Problems problems = Problems.withDefaults(false);
     private final AtomicBoolean ending = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -240,18 +243,26 @@ public final class LockEngine implements LockManager, AutoCloseable {
         return LockContext.current() == LockContext.empty() ? Optional.empty() : NestedLock.enter(services, request);
     }
 
+    /**
+     * Replaces the default actions of problems with those of an application. Internal.
+     *
+     * @hidden
+     */
+    public void reportTo(Problems application) {
+        problems = application;
+    }
+
     /** Without {@code keepIdle}, which only makes calls quicker, where others could not get the lock back. */
     private LockRequest keptIfPossible(LockRequest request) {
         if (request.keepIdle().isEmpty() || services.store().capabilities().contains(LockCapability.RECALL)) {
             return request;
         }
-        if (warnedOfKeepIdle.compareAndSet(false, true)) {
-            logger.warn(
-                    "Lock '{}' is not kept for {} between calls: store '{}' cannot promptly notify a process of waiters",
-                    request.key(),
-                    request.keepIdle().get(),
-                    services.store().name());
-        }
+
+        problems.report(
+                LockProblem.KEEP_IDLE_UNSUPPORTED,
+                new Detail(request.key()),
+                new Detail(request.keepIdle().get()),
+                services.store().name());
         return request.withKeepIdle(Duration.ZERO);
     }
 

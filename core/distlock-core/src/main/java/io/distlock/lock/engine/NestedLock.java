@@ -70,7 +70,8 @@ final class NestedLock implements LockHandle {
         }
         if (reads) {
             throw new LockUpgradeException(
-                    "The calling context holds lock '%s' for READ and cannot upgrade it to %s; acquire it for writing from the start"
+                    ("The calling context holds lock '%s' for READ and cannot upgrade it to %s; acquire it for writing from the start."
+                                    + " A transaction keeps the lock of a method that has returned")
                             .formatted(key, mode));
         }
         return Optional.empty();

@@ -1,5 +1,7 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.rules.Hint;
 import io.distlock.lock.spi.Owner;
@@ -41,8 +43,8 @@ final class Notifications {
     private final StepRunner steps;
     private final Set<String> processes;
     private final Consumer<List<Rows.GivenHint>> receiver;
-    private final BackgroundJob job =
-            new BackgroundJob(log, "Waiting for locks is slower because the store cannot listen for notifications");
+    private final BackgroundJob job = BackgroundJob.frequent(
+            log, "Waiting for locks is slower because the store cannot listen for notifications");
     private @Nullable Thread thread; // this and the next two are guarded by this
     private long wantedUntilNanos;
     private long notBeforeNanos = System.nanoTime();
@@ -113,8 +115,7 @@ final class Notifications {
         long now = System.nanoTime();
         wantedUntilNanos = now + IDLE_MAX.toNanos();
         if (thread == null && !closed && !pooled && now - notBeforeNanos >= 0) {
-            thread = new Thread(this::listen, "distlock-jdbc-hints");
-            thread.setDaemon(true);
+            thread = DaemonThreads.named("distlock-jdbc-hints").newThread(this::listen);
             thread.start();
         }
     }

@@ -1,5 +1,7 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.SqlAdvice;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlFailure;
@@ -49,7 +51,8 @@ final class StepRunner implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
     private final JdbcLockStoreOptions options;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, StepRunner::newThread);
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-jdbc"));
     private final Queue<List<? extends Step<?>>> submitted = new ConcurrentLinkedQueue<>();
     private final PendingSteps pending;
     private final AtomicBoolean awake = new AtomicBoolean();
@@ -140,12 +143,6 @@ final class StepRunner implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "distlock-jdbc");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static void reject(Step<?> step, String reason) {
@@ -257,7 +254,8 @@ final class StepRunner implements AutoCloseable {
             table = known;
             if (isDatabaseNamed) {
                 DatabaseMetaData database = connection.getMetaData();
-                log.info("Locks are on {} {}", database.getDatabaseProductName(), database.getDatabaseProductVersion());
+                log.info(
+                        "Locks are on {} {}", DatabaseProduct.nameOf(connection), database.getDatabaseProductVersion());
                 if (known.platform().equals(PostgresDriver.PLATFORM) && PostgresDriver.isPresent()) {
                     Pooler.report(connection);
                 }

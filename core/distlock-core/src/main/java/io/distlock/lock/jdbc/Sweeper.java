@@ -1,5 +1,6 @@
 package io.distlock.lock.jdbc;
 
+import io.distlock.diagnostics.BackgroundJob;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,8 +18,8 @@ final class Sweeper {
     private final StepRunner steps;
     private final Duration interval;
     private final AtomicBoolean planned = new AtomicBoolean();
-    private final BackgroundJob job =
-            new BackgroundJob(log, "Table " + LockTable.NAME + " grows because its expired rows cannot be deleted");
+    private final BackgroundJob job = BackgroundJob.frequent(
+            log, "Table " + LockTable.NAME + " grows because its expired rows cannot be deleted");
 
     Sweeper(StepRunner steps, Duration interval) {
         this.steps = steps;

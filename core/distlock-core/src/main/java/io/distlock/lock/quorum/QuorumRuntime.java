@@ -1,5 +1,6 @@
 package io.distlock.lock.quorum;
 
+import io.distlock.concurrent.DaemonThreads;
 import java.time.InstantSource;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,11 +21,8 @@ public record QuorumRuntime(
 
     /** Real time, and one daemon thread. */
     static QuorumRuntime system() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "distlock-quorum-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor timer =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-quorum-timer"));
         timer.setRemoveOnCancelPolicy(true);
         return new QuorumRuntime(timer, System::nanoTime, InstantSource.system(), new Random());
     }

@@ -1,5 +1,7 @@
 package io.distlock.lock.shedlock;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -12,8 +14,6 @@ import java.util.function.Function;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets ShedLock keep its locks here. A job {@code reports} has the lock {@code shedlock:reports}.
@@ -35,13 +35,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class DistlockLockProvider implements ExtensibleLockProvider {
 
-    private static final Logger logger = LoggerFactory.getLogger(DistlockLockProvider.class);
-
     private static final String LOCK_NAME = "shedlock";
     private static final Duration AT_LEAST_MAX = Duration.ofHours(24);
     private static final Duration LEASE_MIN = Duration.ofMillis(100);
 
     private final LockManager locks;
+    private volatile Problems problems = Problems.withDefaults(false);
     private final Function<Duration, CompletableFuture<Void>> timer;
 
     private DistlockLockProvider(LockManager locks, Function<Duration, CompletableFuture<Void>> timer) {
@@ -64,6 +63,15 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
         return new DistlockLockProvider(locks, timer);
     }
 
+    /**
+     * Replaces the default actions of problems with those of an application. Internal.
+     *
+     * @hidden
+     */
+    public void reportTo(Problems application) {
+        problems = application;
+    }
+
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         Duration atLeast = configuration.getLockAtLeastFor();
@@ -74,11 +82,7 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
                 .withMinHoldTime(tooLong ? AT_LEAST_MAX : atLeast);
         Optional<LockHandle> acquired = locks.tryAcquire(request);
         if (tooLong && acquired.isPresent()) {
-            logger.warn(
-                    "Lock '{}' is held for at least {}, which is the maximum, instead of its lockAtLeastFor of {}",
-                    request.key(),
-                    AT_LEAST_MAX,
-                    atLeast);
+            problems.report(LockProblem.SHEDLOCK_HOLD_LIMIT, request.key(), AT_LEAST_MAX, atLeast);
         }
         return acquired.map(handle -> new ProvidedLock(handle, configuration, timer, Duration.ZERO));
     }

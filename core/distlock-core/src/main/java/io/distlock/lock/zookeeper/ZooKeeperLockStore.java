@@ -1,5 +1,6 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.spi.AcquireCommand;
@@ -116,7 +117,8 @@ public final class ZooKeeperLockStore implements LockStore {
 
     /** Creates a store whose offers last for the given time, which tests lengthen. */
     static ZooKeeperLockStore create(CuratorFramework client, ZooKeeperLockStoreOptions options, Duration offer) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, ZooKeeperLockStore::thread);
+        ScheduledThreadPoolExecutor timer =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-zookeeper-timer"));
         timer.setRemoveOnCancelPolicy(true);
         return new ZooKeeperLockStore(
                 nodes -> new CuratorConnection(client, nodes),
@@ -265,11 +267,5 @@ public final class ZooKeeperLockStore implements LockStore {
         VersionMarks marks = new VersionMarks(paths, containers, readers, new OwnMarks(retries));
         return new ZooKeeperVersionStore(
                 connection, calls, new VersionReads(paths, containers, readers, marks), marks, signs);
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "distlock-zookeeper-timer");
-        thread.setDaemon(true);
-        return thread;
     }
 }

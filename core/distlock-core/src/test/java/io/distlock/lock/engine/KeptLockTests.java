@@ -4,6 +4,9 @@ import static io.distlock.lock.engine.EngineFixture.REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockMode;
@@ -250,10 +253,15 @@ class KeptLockTests {
                 return Set.of(LockCapability.HINTS);
             }
         });
+        Problems problems = Problems.withDefaults(false);
+        List<Problem> reported = new ArrayList<>();
+        problems.counts().observe((key, count) -> reported.add(key.problem()));
+        engine.reportTo(problems);
 
         engine.acquire(KEPT).release();
 
         assertThat(store.inspect(REQUEST.key()).toCompletableFuture().join()).isEmpty();
+        assertThat(reported).containsExactly(LockProblem.KEEP_IDLE_UNSUPPORTED);
         engine.close();
     }
 

@@ -170,8 +170,7 @@ class ReadWriteTests {
 
             assertThatThrownBy(() -> fixture.engine.acquireAsync(READ.withMode(mode)))
                     .isInstanceOf(LockUpgradeException.class)
-                    .hasMessageContaining("stock:sku-1")
-                    .hasMessageContaining(mode.name());
+                    .hasMessageContainingAll("stock:sku-1", mode.name(), "A transaction keeps the lock");
             assertThatThrownBy(
                             () -> fixture.engine.tryAcquire(READ.withMode(mode).withWaitTime(NOW)))
                     .isInstanceOf(LockUpgradeException.class);

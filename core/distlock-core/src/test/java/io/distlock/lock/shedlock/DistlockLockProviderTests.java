@@ -3,6 +3,9 @@ package io.distlock.lock.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.engine.EngineRuntime;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.engine.LockEngineOptions;
@@ -11,6 +14,8 @@ import io.distlock.simulation.Simulation;
 import io.distlock.simulation.VirtualProcess;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -74,6 +79,22 @@ class DistlockLockProviderTests {
         assertThat(lock(two, MINUTE)).isEmpty();
         pass(Duration.ofSeconds(2));
         assertThat(lock(two, MINUTE)).isPresent();
+    }
+
+    @Test
+    void lockAtLeastForIsReportedOnlyBeyondADay() {
+        Problems problems = Problems.withDefaults(false);
+        List<Problem> reported = new ArrayList<>();
+        problems.counts().observe((key, count) -> reported.add(key.problem()));
+        one.reportTo(problems);
+        Duration atMost = Duration.ofHours(50);
+
+        assertThat(one.lock(new LockConfiguration(Instant.EPOCH, "daily", atMost, Duration.ofHours(24))))
+                .isPresent();
+        assertThat(reported).isEmpty();
+
+        assertThat(lock(one, atMost, Duration.ofHours(25))).isPresent();
+        assertThat(reported).containsExactly(LockProblem.SHEDLOCK_HOLD_LIMIT);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.distlock.txn.engine;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.spi.LocalBranch;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,9 @@ public interface AdoptingTransaction extends Transaction {
 
     /** What explains the outcome to an operator. */
     TransactionDetails details();
+
+    /** Reports problems with the code that runs in it. */
+    TransactionProblems problems();
 
     /** Counts the branches that are open or prepared, apart from a local transaction. */
     int pendingBranches();

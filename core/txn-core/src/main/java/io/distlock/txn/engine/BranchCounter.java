@@ -1,5 +1,6 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.spi.DecisionRecord;
 import java.util.BitSet;
@@ -45,10 +46,8 @@ final class BranchCounter {
     }
 
     static IllegalStateException limitReached(String subject) {
-        return new IllegalStateException(
-                ("%s has %d branches already, which is the limit. Each @Try call is a branch, and so is each remote call that wrote,"
-                                + " failed or is in progress: pass a list to one call instead of calling once per item")
-                        .formatted(subject, DecisionRecord.BRANCHES_MAX));
+        return TransactionProblem.TOO_MANY_BRANCHES.rejection(
+                IllegalStateException::new, subject, DecisionRecord.BRANCHES_MAX);
     }
 
     private static int numberOf(BranchId branch) {

@@ -8,6 +8,7 @@ import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.engine.CoordinatorProtocol.Action;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
@@ -47,8 +48,10 @@ final class EngineTransaction implements AdoptingTransaction {
     private final WarningLimit warnings;
     private final long begunNanos;
     private final Instant since;
-    private final DatabaseWrites writes = new DatabaseWrites(this);
+    private final TransactionProblems problems = new TransactionProblems(this);
+    private final DatabaseWrites writes = new DatabaseWrites(this, problems::application);
     private final TransactionDetails details = new TransactionDetails();
+
     private final BranchCounter numbers = new BranchCounter(); // guarded by the protocol
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
     private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
@@ -130,6 +133,11 @@ final class EngineTransaction implements AdoptingTransaction {
     @Override
     public TransactionDetails details() {
         return details;
+    }
+
+    @Override
+    public TransactionProblems problems() {
+        return problems;
     }
 
     @Override
@@ -232,6 +240,7 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public Outcome commit() {
+        problems.votingBegun();
         Outcome result = endAndWait(protocol::commit);
         if (result instanceof Outcome.Committed) {
             writes.committed();

@@ -5,6 +5,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Vote;
 import java.io.Serial;
@@ -43,8 +44,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
     private final long begunNanos;
-    private final DatabaseWrites writes = new DatabaseWrites(this);
+    private final TransactionProblems problems = new TransactionProblems(this);
+    private final DatabaseWrites writes = new DatabaseWrites(this, problems::application);
     private final TransactionDetails details = new TransactionDetails();
+
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
     private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
@@ -193,6 +196,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     @Override
+    public TransactionProblems problems() {
+        return problems;
+    }
+
+    @Override
     public boolean spansServices() {
         return true;
     }
@@ -217,6 +225,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
                 return;
             }
             setRollbackOnly(why);
+            details.setExceededLimit(String.valueOf(why.getMessage()));
             working = in(Progress.OPEN);
         }
         working.forEach(calls::overdue);
@@ -321,6 +330,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
                 throw new IllegalStateException("Branch %s is finished twice".formatted(branch));
             }
             finishing = true;
+            problems.votingBegun();
             doomIfLate();
             open = cause == null ? in(Progress.OPEN) : List.of();
         }

@@ -4,6 +4,8 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Printable;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class TransactionDetails {
     private volatile @Nullable String localDatabase;
     private volatile @Nullable Throwable exception;
     private volatile @Nullable Failure lastCall;
+    private volatile @Nullable String exceededLimit;
     private volatile boolean isPlainRollback;
 
     /** Returns the details of a transaction; empty ones if it keeps none. */
@@ -77,6 +80,22 @@ public final class TransactionDetails {
 
     public Optional<Throwable> exception() {
         return Optional.ofNullable(exception);
+    }
+
+    void setExceededLimit(String description) {
+        exceededLimit = description;
+    }
+
+    /** Describes the timeout that has ended an incoming call, which can be shorter than that of its transaction. */
+    public Optional<String> exceededLimit() {
+        return Optional.ofNullable(exceededLimit);
+    }
+
+    /** Whether this is the exception with which a called service's vote has doomed the transaction. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isVote(Throwable failure) {
+        DoomingCall dooming = doomingCall.get();
+        return dooming != null && dooming.cause() == failure && failure instanceof TransactionRolledBackException;
     }
 
     /** Records that an ordinary {@code @Transactional} method asked for the rollback, under JTA. */

@@ -2,8 +2,8 @@ package io.distlock.txn.history;
 
 import io.distlock.txn.DistributedTransactionException;
 import io.distlock.txn.Printable;
-import io.distlock.txn.TransactionRolledBackException;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.Failure;
+import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.RemoteCallException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +23,6 @@ final class Causes {
     /** The messages of HTTP clients quote URLs, whose user and query can contain credentials. */
     private static final Pattern URL = Pattern.compile("(://)(?:[^\\s/?@]*+@)?([^\\s?\"]*+)(?:\\?[^\\s\"\\]]*+)?");
 
-    /** The message of {@link io.distlock.txn.remote.OutgoingCall} for a vote, which has no exception type of its own. */
-    private static final Pattern VOTE = Pattern.compile("Service '[^']*+' voted to roll back branch ");
-
     /** The exceptions with which clients report an error response. Their messages repeat that response. */
     private static final Set<String> ERROR_RESPONSES = Set.of(
             "feign.FeignException",
@@ -36,16 +33,17 @@ final class Causes {
     private Causes() {}
 
     /** If distlock ended the transaction, as on a timeout, its reason comes before the failed call and the application's exception. */
-    static String ofTransaction(Optional<Failure> call, Optional<Throwable> thrown, Optional<Throwable> rollbackCause) {
-        Optional<Throwable> first = rollbackCause.filter(
-                cause -> cause instanceof DistributedTransactionException && !(call.isPresent() && isVote(cause)));
-        return join(first, call, Stream.concat(rollbackCause.stream(), thrown.stream()));
+    static String ofTransaction(Optional<Failure> call, TransactionDetails details, Optional<Throwable> rollbackCause) {
+        Optional<Throwable> first = rollbackCause.filter(cause ->
+                cause instanceof DistributedTransactionException && !(call.isPresent() && details.isVote(cause)));
+        return join(first, call, details, Stream.concat(rollbackCause.stream(), details.exception().stream()));
     }
 
     /** The handler's exception comes before the rollback cause, which may only be the status of its response or the caller's timeout. */
     static String ofIncomingCall(
-            Optional<Failure> call, Optional<Throwable> thrown, Optional<Throwable> rollbackCause) {
-        return join(Optional.empty(), call, Stream.concat(thrown.stream(), rollbackCause.stream()));
+            Optional<Failure> call, TransactionDetails details, Optional<Throwable> rollbackCause) {
+        return join(
+                Optional.empty(), call, details, Stream.concat(details.exception().stream(), rollbackCause.stream()));
     }
 
     /** Describes an exception by its root cause, followed by what the outermost exception adds. */
@@ -57,7 +55,8 @@ final class Causes {
         }
     }
 
-    private static String join(Optional<Throwable> first, Optional<Failure> call, Stream<Throwable> others) {
+    private static String join(
+            Optional<Throwable> first, Optional<Failure> call, TransactionDetails details, Stream<Throwable> others) {
         List<String> clauses = new ArrayList<>();
         Set<Throwable> roots = Collections.newSetFromMap(new IdentityHashMap<>());
         first.ifPresent(failure -> {
@@ -69,7 +68,7 @@ final class Causes {
         }
         for (Throwable failure : others.toList()) {
             Throwable root = rootOf(failure);
-            if (roots.add(root) && !(call.isPresent() && isVote(root))) {
+            if (roots.add(root) && !(call.isPresent() && details.isVote(root))) {
                 clauses.add(
                         call.isPresent() && isErrorResponse(root)
                                 ? "the client threw " + root.getClass().getName()
@@ -106,11 +105,6 @@ final class Causes {
             root = root.getCause();
         }
         return root;
-    }
-
-    private static boolean isVote(Throwable failure) {
-        return failure instanceof TransactionRolledBackException
-                && VOTE.matcher(String.valueOf(failure.getMessage())).lookingAt();
     }
 
     private static boolean isErrorResponse(Throwable failure) {

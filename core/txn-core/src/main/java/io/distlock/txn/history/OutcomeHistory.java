@@ -5,8 +5,8 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Printable;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.AdoptingTransaction;
-import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.RecentOutcome.Kind;
@@ -62,7 +62,7 @@ public final class OutcomeHistory implements TransactionListener {
         TransactionDetails details = TransactionDetails.of(call);
         Optional<Throwable> rollbackCause = call.rollbackCause();
         Optional<Failure> failedCall = details.failedCall(rollbackCause);
-        recent.add(rollback(call, failedCall, Causes.ofIncomingCall(failedCall, details.exception(), rollbackCause)));
+        recent.add(rollback(call, failedCall, Causes.ofIncomingCall(failedCall, details, rollbackCause)));
     }
 
     @Override
@@ -154,8 +154,7 @@ public final class OutcomeHistory implements TransactionListener {
         if (outcome instanceof Outcome.RolledBack rolledBack) {
             TransactionDetails details = TransactionDetails.of(transaction);
             Optional<Failure> failedCall = details.failedCall(rolledBack.cause());
-            return rollback(
-                    transaction, failedCall, Causes.ofTransaction(failedCall, details.exception(), rolledBack.cause()));
+            return rollback(transaction, failedCall, Causes.ofTransaction(failedCall, details, rolledBack.cause()));
         }
         if (outcome instanceof Outcome.Mixed mixed) {
             return entry(

@@ -1,7 +1,7 @@
 package io.distlock.txn.history;
 
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.Failure;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.BranchId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,11 +42,11 @@ final class MessageBuffer {
         }
         MessageLine message = omitsCluster ? given.withoutCluster() : given;
         if (message.text().length() > lengthMax - length) {
-            throw new IllegalArgumentException(
-                    ("The message for '%s' is too large: it needs %d characters in Base64, and the messages of this transaction have %d of"
-                                    + " %d left. %s")
+            throw MessageProblem.TOO_LARGE.rejection(
+                    IllegalArgumentException::new,
+                    message.address().address(),
+                    "it needs %s characters in Base64, and the messages of this transaction have %s of %s left. %s"
                             .formatted(
-                                    message.address().address(),
                                     message.text().length(),
                                     lengthMax - length,
                                     lengthMax,

@@ -1,5 +1,7 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.catalog.MessageProblem;
+
 /**
  * A message that is ready to be written.
  *
@@ -14,9 +16,11 @@ record MessageLine(StoredMessage address, String text) {
             text = MessageLines.write(message.withoutCluster());
         }
         if (text.length() > MessageLines.LENGTH_MAX) {
-            throw new IllegalArgumentException(
-                    "The message for '%s' is too large: it needs %d characters in Base64, and the limit is %d. Send a reference instead of the data"
-                            .formatted(message.address(), text.length(), MessageLines.LENGTH_MAX));
+            throw MessageProblem.TOO_LARGE.rejection(
+                    IllegalArgumentException::new,
+                    message.address(),
+                    "it needs %s characters in Base64, and the limit is %s. Send a reference instead of the data"
+                            .formatted(text.length(), MessageLines.LENGTH_MAX));
         }
         return new MessageLine(message.withoutPayload(), text);
     }

@@ -1,5 +1,7 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.tcc.OutboxTable;
 import java.time.Duration;
@@ -42,7 +44,7 @@ public final class MessageRelay {
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final RelayWarnings backlogWarnings;
-    private final RelayWarnings rewriteWarnings;
+    private volatile Problems problems = Problems.withDefaults(false);
     private final Semaphore signal = new Semaphore(0);
 
     private volatile @Nullable Run current;
@@ -74,7 +76,7 @@ public final class MessageRelay {
         this.nanoTime = nanoTime;
         this.random = random;
         this.backlogWarnings = new RelayWarnings(nanoTime);
-        this.rewriteWarnings = new RelayWarnings(nanoTime);
+
         this.deliversOrdered = tables.isOrdered();
     }
 
@@ -155,13 +157,14 @@ public final class MessageRelay {
         }
     }
 
+    /** Replaces the default actions of problems with those of an application. */
+    public void reportTo(Problems application) {
+        problems = application;
+    }
+
     /** Reports a transaction that keeps appending to one row of the unordered format. */
     void warnOfRewrites() {
-        rewriteWarnings.warn(
-                "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that"
-                        + " is not a bean. Each one rewrites all earlier ones, which floods the database's log. Send them from a"
-                        + " @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
-                        + " upgraded and its tables exist");
+        problems.report(MessageProblem.REWRITTEN);
     }
 
     private void searchOrderedFormat() {

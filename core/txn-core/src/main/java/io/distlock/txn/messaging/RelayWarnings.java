@@ -1,7 +1,7 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.RateLimit;
 import io.distlock.txn.Printable;
-import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,14 +10,11 @@ import org.slf4j.LoggerFactory;
 final class RelayWarnings {
 
     private static final Logger log = LoggerFactory.getLogger(MessageRelay.class);
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private final LongSupplier nanoTime;
-    private volatile long nextNanos;
+    private final RateLimit rate;
 
     RelayWarnings(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
-        this.nextNanos = nanoTime.getAsLong();
+        this.rate = new RateLimit(1, nanoTime);
     }
 
     void warn(String problem, Throwable failure) {
@@ -37,11 +34,6 @@ final class RelayWarnings {
     }
 
     private boolean isDue() {
-        long now = nanoTime.getAsLong();
-        if (now - nextNanos < 0 || Thread.currentThread().isInterrupted()) {
-            return false;
-        }
-        nextNanos = now + INTERVAL.toNanos();
-        return true;
+        return !Thread.currentThread().isInterrupted() && rate.next("") != RateLimit.Position.BEYOND;
     }
 }

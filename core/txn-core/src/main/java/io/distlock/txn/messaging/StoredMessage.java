@@ -1,5 +1,6 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.catalog.MessageProblem;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +38,11 @@ public record StoredMessage(String id, String broker, String template, String de
     public static void requireStorable(String destination, long bytes) {
         long bytesMax = MessageLines.LENGTH_MAX / 4 * 3;
         if (bytes > bytesMax) {
-            throw new IllegalArgumentException(
-                    "The message for '%s' is too large: it has %d bytes, and the limit is %d. Send a reference instead of the data"
-                            .formatted(destination, bytes, bytesMax));
+            throw MessageProblem.TOO_LARGE.rejection(
+                    IllegalArgumentException::new,
+                    destination,
+                    "it has %s bytes, and the limit is %s. Send a reference instead of the data"
+                            .formatted(bytes, bytesMax));
         }
     }
 

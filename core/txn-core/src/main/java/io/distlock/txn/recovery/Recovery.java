@@ -1,10 +1,10 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
-import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.spi.Incarnation;

@@ -2,9 +2,9 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.AdoptingTransaction;
-import io.distlock.txn.engine.DatabaseWrites;
-import io.distlock.txn.engine.Failure;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.distlock.txn.remote;
 
 import io.distlock.txn.Transaction;
-import io.distlock.txn.engine.DatabaseWrites;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;

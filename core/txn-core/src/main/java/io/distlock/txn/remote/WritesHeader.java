@@ -3,10 +3,11 @@ package io.distlock.txn.remote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distlock.txn.Printable;
-import io.distlock.txn.engine.DatabaseWrites.Mode;
-import io.distlock.txn.engine.DatabaseWrites.Summary;
-import io.distlock.txn.engine.DatabaseWrites.Write;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.DatabaseWrites.Mode;
+import io.distlock.txn.conflict.DatabaseWrites.Summary;
+import io.distlock.txn.conflict.DatabaseWrites.Write;
+import io.distlock.txn.conflict.Failure;
+import io.distlock.txn.sql.SqlNames;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ enum WritesHeader {
         for (Map.Entry<String, Optional<Set<String>>> write : writes.entrySet()) {
             String entry = write.getKey();
             String names = write.getValue()
-                    .map(known -> entryOf(NAMES, known.stream().map(Write::withoutOperation))
+                    .map(known -> entryOf(NAMES, known.stream().map(SqlNames::withoutOperation))
                             + (withOperations ? entryOf(OPERATIONS, known.stream()) : ""))
                     .orElse("");
             if (names.length() < roomForNames) {

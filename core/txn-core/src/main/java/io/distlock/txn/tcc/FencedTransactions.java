@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.xa.ReportedMark;
@@ -183,11 +184,8 @@ final class FencedTransactions {
             if (!hasState(e, ABORTED)) {
                 throw e;
             }
-            throw new LocalTransactionException(
-                    ("The method of branch %s has ignored a SQL error, after which PostgreSQL can only roll back. Let the exception"
-                                    + " propagate, or run that statement under a savepoint")
-                            .formatted(branch),
-                    Objects.requireNonNull(e.getCause()));
+            throw TccProblem.IGNORED_SQL_ERROR.rejection(
+                    message -> new LocalTransactionException(message, Objects.requireNonNull(e.getCause())), branch);
         }
     }
 }

@@ -1,14 +1,16 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.Printable;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
- * Warns about a try in a database that {@link DatabaseRouting#all} does not list. It never rejects the try, even in strict mode, because
+ * Reports a try in a database that {@link DatabaseRouting#all} does not list. By default it only warns, because
  * the key can be an alias of a listed database. Thread-safe.
  */
 final class ListedDatabases {
@@ -18,16 +20,16 @@ final class ListedDatabases {
 
     private final String participant;
     private final DatabaseRouting routing;
-    private final Consumer<String> log;
+    private final Problems problems;
 
     // Both sets accept null, which many routing data sources use as the key of their default target.
     private final Set<String> reported = Collections.synchronizedSet(new HashSet<>());
     private volatile Set<String> listed = new HashSet<>(); // replaced, never modified
 
-    ListedDatabases(String participant, DatabaseRouting routing, Consumer<String> log) {
+    ListedDatabases(String participant, DatabaseRouting routing, Problems problems) {
         this.participant = participant;
         this.routing = routing;
-        this.log = log;
+        this.problems = problems;
     }
 
     DatabaseRouting routing() {
@@ -51,22 +53,17 @@ final class ListedDatabases {
     }
 
     private void check(String key) {
+        String finding;
         try {
-            if (!new HashSet<>(refresh()).contains(key)) {
-                warn(key, "does not list it");
+            if (new HashSet<>(refresh()).contains(key)) {
+                return;
             }
+            finding = "does not list it";
         } catch (RuntimeException e) {
-            warn(key, "failed with " + Printable.of(e));
+            finding = "failed with " + Printable.of(e);
         }
-    }
-
-    private void warn(String key, String problem) {
-        if (reported.add(key)) {
-            log.accept(
-                    ("A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed"
-                                    + " databases, so a rollback can skip the cancel and a commit can stay pending. Add the key to all() on every"
-                                    + " instance before its first try. If it is an alias, return the listed key from current()")
-                            .formatted(participant, Printable.of(String.valueOf(key)), problem));
-        }
+        problems.report(
+                TccProblem.UNLISTED_DATABASE, participant, Printable.of(String.valueOf(key)), new Detail(finding));
+        reported.add(key);
     }
 }

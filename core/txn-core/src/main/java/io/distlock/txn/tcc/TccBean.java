@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.spi.TransactionParticipant;
@@ -10,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An object of a class with {@link TccParticipant}, made fit for distributed transactions: its participants are for the coordinator,
@@ -29,8 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TccBean {
 
-    private static final Logger log = LoggerFactory.getLogger(TccBean.class);
-
     private final Class<?> type;
     private final Supplier<?> target;
     private final @Nullable ListedDatabases databases;
@@ -41,10 +38,11 @@ public final class TccBean {
             Supplier<?> target,
             LocalTransactions transactions,
             TccOptions options,
-            @Nullable DatabaseRouting routing) {
+            @Nullable DatabaseRouting routing,
+            Problems problems) {
         this.type = type;
         this.target = target;
-        this.databases = routing == null ? null : new ListedDatabases(type.getName(), routing, log::warn);
+        this.databases = routing == null ? null : new ListedDatabases(type.getName(), routing, problems);
         TriedHere tried = new TriedHere(databases);
         List<TccMethods> found = TccScanner.scan(type);
         RowSteps steps = new RowSteps(transactions, new BranchRows(options.statementTimeout()));
@@ -52,7 +50,7 @@ public final class TccBean {
         for (TccMethods methods : found) {
             participants.put(
                     Signature.of(methods.attempt().method()),
-                    new TccBranchParticipant(methods, target, fence, steps, options, tried));
+                    new TccBranchParticipant(methods, target, fence, steps, options, tried, problems));
         }
     }
 
@@ -74,7 +72,7 @@ public final class TccBean {
      * @throws IllegalArgumentException if the class is not as {@link TccParticipant} and {@link Try} say
      */
     public static TccBean of(Class<?> type, Supplier<?> target, LocalTransactions transactions, TccOptions options) {
-        return new TccBean(type, target, transactions, options, null);
+        return new TccBean(type, target, transactions, options, null, Problems.withDefaults(options.strict()));
     }
 
     /**
@@ -88,7 +86,22 @@ public final class TccBean {
             LocalTransactions transactions,
             TccOptions options,
             DatabaseRouting routing) {
-        return new TccBean(type, target, transactions, options, routing);
+        return new TccBean(type, target, transactions, options, routing, Problems.withDefaults(options.strict()));
+    }
+
+    /**
+     * Creates a bean that reports to the application instead of following {@link TccOptions#strict}. Internal.
+     *
+     * @hidden
+     */
+    public static TccBean of(
+            Class<?> type,
+            Supplier<?> target,
+            LocalTransactions transactions,
+            TccOptions options,
+            @Nullable DatabaseRouting routing,
+            Problems problems) {
+        return new TccBean(type, target, transactions, options, routing, problems);
     }
 
     /** One for each try, in a fixed order. */

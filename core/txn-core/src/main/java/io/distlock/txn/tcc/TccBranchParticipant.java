@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
@@ -48,14 +49,16 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
             BranchFence fence,
             RowSteps steps,
             TccOptions options,
-            TriedHere tried) {
+            TriedHere tried,
+            Problems problems) {
         this.methods = methods;
         this.target = target;
         this.fence = fence;
         this.steps = steps;
-        this.codec = codec(methods.participant(), methods.attempt().recorded(), options);
+        this.codec = codec(methods.participant(), methods.attempt().recorded(), options, problems);
         this.results = methods.recordedResult()
-                .map(type -> new ResultCodec(codec(methods.participant() + " (result)", List.of(type), options)));
+                .map(type ->
+                        new ResultCodec(codec(methods.participant() + " (result)", List.of(type), options, problems)));
         this.order = new CompensationOrder(steps);
         this.tried = tried;
         this.claims = methods.isCompensating() && fence instanceof IntentFence
@@ -207,9 +210,8 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
                 .isPresent();
     }
 
-    private static ArgumentCodec codec(String name, List<JavaType> types, TccOptions options) {
-        return new ArgumentCodec(
-                name, types, options.argumentsLengthMax(), new ArgumentWarnings(name, options.strict(), log::warn));
+    private static ArgumentCodec codec(String name, List<JavaType> types, TccOptions options, Problems problems) {
+        return new ArgumentCodec(name, types, options.argumentsLengthMax(), new ArgumentWarnings(name, problems));
     }
 
     private BranchFence.Returned returned(@Nullable Object result, String arguments) {

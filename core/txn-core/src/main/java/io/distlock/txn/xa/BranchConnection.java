@@ -1,6 +1,8 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.TransactionDetails;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,11 +69,13 @@ public final class BranchConnection implements XaBranch.Release {
             throw new SQLException("Connection of %s has ended with it".formatted(owner), "08003");
         }
         if (isOverdue) {
-            throw new SQLException(
-                    ("Connection of %s was cut off: the transaction has not ended within its timeout of %d ms. Set the timeout"
-                                    + " of its annotation, or distlock.txn.timeout")
-                            .formatted(owner, transaction.options().timeout().toMillis()),
-                    "08003");
+            throw TransactionProblem.CONNECTION_CUT_OFF.rejection(
+                    message -> new SQLException(message, "08003"),
+                    owner,
+                    TransactionDetails.of(transaction)
+                            .exceededLimit()
+                            .orElse("the transaction has not ended within its timeout of %d ms"
+                                    .formatted(transaction.options().timeout().toMillis())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.ReplicaCheck;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -33,6 +34,6 @@ final class BranchScope {
     }
 
     static boolean isPostgres(Connection connection) throws SQLException {
-        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+        return DatabaseProduct.POSTGRESQL.isBehind(connection);
     }
 }

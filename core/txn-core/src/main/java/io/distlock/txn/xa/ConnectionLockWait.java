@@ -1,9 +1,12 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.TransactionProblems;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -12,8 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Shortens the row lock waits of one connection for one transaction, on PostgreSQL, MySQL and MariaDB. It never lengthens them, and takes
@@ -21,9 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectionLockWait {
 
-    private static final Logger log = LoggerFactory.getLogger(ConnectionLockWait.class);
-
     private static final int CAUSES_MAX = 20;
+    private static final int MYSQL_LOCK_WAIT_TIMEOUT = 1205;
     private static final String SHOW_LOCK_TIMEOUT = "SHOW lock_timeout";
 
     private final Connection connection;
@@ -110,33 +110,36 @@ public final class ConnectionLockWait {
      */
     public static void explain(
             Transaction transaction, Duration limit, Duration elapsed, Throwable failure, List<BranchId> earlierCalls) {
-        if (elapsed.compareTo(limit.dividedBy(2)) < 0 || !isLockTimeout(failure)) {
+        SQLException timeout = lockTimeoutIn(failure);
+        if (timeout == null || elapsed.compareTo(limit.dividedBy(2)) < 0) {
             return;
         }
-        String message =
-                ("Transaction %s timed out waiting for a row lock; its limit is %d ms. If the row is in high demand, shorten the"
-                                + " transactions or raise distlock.txn.lock-wait in the service that owns the row. If transactions wait for each other, make them call services"
-                                + " and update rows in the same order.")
-                        .formatted(transaction.id(), limit.toMillis());
+        String advice = "";
+        if (timeout.getErrorCode() == MYSQL_LOCK_WAIT_TIMEOUT) {
+            advice +=
+                    " On MySQL and MariaDB, a statement also locks the rows and gaps that it scans, so work on different rows can block too:"
+                            + " add an index for its condition, or use READ COMMITTED.";
+        }
         if (!earlierCalls.isEmpty()) {
-            message += " If an earlier call of this transaction has changed the same row, combine the calls: "
+            advice += " If an earlier call of this transaction has changed the same row, combine the calls: "
                     + earlierCalls;
         }
-        log.warn(message);
+        Object[] arguments = {transaction.id(), limit.toMillis(), advice};
+        TransactionProblems.of(transaction).report(TransactionProblem.LOCK_WAIT_TIMEOUT, arguments);
         if (transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().rejected(message);
+            adopting.writes().rejected(TransactionProblem.LOCK_WAIT_TIMEOUT.message(arguments));
         }
     }
 
-    private static boolean isLockTimeout(Throwable failure) {
+    private static @Nullable SQLException lockTimeoutIn(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
             if (cause instanceof SQLException sql && SqlFailure.of(sql) == SqlFailure.LOCK_TIMEOUT) {
-                return true;
+                return sql;
             }
             cause = cause.getCause();
         }
-        return false;
+        return null;
     }
 
     /** SHOW uses the largest unit that gives a whole number, and none for zero. */
@@ -155,12 +158,11 @@ public final class ConnectionLockWait {
     }
 
     private static boolean isPostgres(Connection connection) throws SQLException {
-        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+        return DatabaseProduct.POSTGRESQL.isBehind(connection);
     }
 
     private static boolean isMySql(Connection connection) throws SQLException {
-        String product = connection.getMetaData().getDatabaseProductName();
-        return product.equals("MySQL") || product.equals("MariaDB");
+        return DatabaseProduct.MYSQL.isBehind(connection);
     }
 
     /** Returns the value of the first statement. */

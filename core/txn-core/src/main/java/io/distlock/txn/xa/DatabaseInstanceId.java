@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -35,16 +36,16 @@ final class DatabaseInstanceId {
 
     private static String describe(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
-        String product = String.valueOf(database.getDatabaseProductName());
+
         try {
-            if (product.equals("PostgreSQL")) {
+            if (DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 return connection.getCatalog()
                         + values(
                                 connection,
                                 "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', current_schema())",
                                 1);
             }
-            if (product.equals("MySQL") || product.equals("MariaDB")) {
+            if (DatabaseProduct.MYSQL.isBehind(connection)) {
                 return connection.getCatalog()
                         + values(
                                 connection,

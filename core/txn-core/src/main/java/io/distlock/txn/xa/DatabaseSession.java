@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.XAConnection;
@@ -17,7 +18,7 @@ final class DatabaseSession implements XaSource.JdbcSession {
         this.physical = physical;
         this.connection = physical.getConnection();
         XAResource completing = UnpooledXaDataSource.resource(physical, connection, SessionWork.of(connection));
-        this.resource = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+        this.resource = DatabaseProduct.POSTGRESQL.isBehind(connection)
                 ? new PostgresListing(connection, completing)
                 : completing;
         this.canAbort = CutOff.isPossible(connection);

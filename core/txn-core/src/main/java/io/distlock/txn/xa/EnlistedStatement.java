@@ -25,12 +25,14 @@ final class EnlistedStatement implements InvocationHandler {
     private final Owner owner;
     private final LockWaits limits;
     private final ConnectionLockWait lockWait;
+    private final int callsAtCreation;
 
     private EnlistedStatement(Statement statement, Owner owner, LockWaits limits, ConnectionLockWait lockWait) {
         this.statement = statement;
         this.owner = owner;
         this.limits = limits;
         this.lockWait = lockWait;
+        this.callsAtCreation = owner.writes().calleeWriteCount();
     }
 
     /** @param type the interface that the application asked for */
@@ -57,7 +59,7 @@ final class EnlistedStatement implements InvocationHandler {
     }
 
     private @Nullable Object execute(@Nullable Object @Nullable [] arguments, Invocations.Call call) throws Throwable {
-        if (owner.sql() != null) {
+        if (owner.sql() != null && owner.writes().calleeWriteCount() != callsAtCreation) {
             owner.writes().beforeExecution(owner.sql());
         }
         String sql = arguments != null && arguments[0] instanceof String given ? given : owner.sql();

@@ -1,8 +1,14 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.conflict.BranchWrites;
+import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.TableConflicts;
 import io.distlock.txn.engine.AdoptingTransaction;
-import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.engine.TransactionProblems;
+import io.distlock.txn.sql.SqlEffect;
+import io.distlock.txn.sql.StatementText;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -11,28 +17,28 @@ import java.sql.Statement;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reports the statements of an {@link EnlistedConnection} to the {@link DatabaseWrites} of its transaction. Used by one thread at a time. */
 final class EnlistedWrites {
 
-    private static final Logger log = LoggerFactory.getLogger(EnlistedWrites.class);
     private static final Set<String> CREATORS = Set.of("createStatement", "prepareStatement", "prepareCall");
 
     private final @Nullable DatabaseWrites writes;
     private final DatabaseWrites.Database database;
     private final Connection connection;
+    private final TransactionProblems problems;
     private final BranchWrites written = new BranchWrites();
     private final TableConflicts conflicts;
     private volatile boolean hasWritten;
     private boolean hasExecutedWrite;
+    private StatementText last = StatementText.of("");
 
     EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
         this.writes = transaction instanceof AdoptingTransaction adopting ? adopting.writes() : null;
         this.database = database;
         this.conflicts = new TableConflicts(database::initialGrants, database::query);
         this.connection = connection;
+        this.problems = TransactionProblems.of(transaction);
         if (writes != null) {
             writes.track(database, () -> hasWritten, () -> written.changes().map(conflicts::withReads));
         }
@@ -53,18 +59,22 @@ final class EnlistedWrites {
         if (SqlEffect.isUpdatable(method, arguments)) {
             written.addUndetermined();
         }
-        SqlEffect effect = SqlEffect.ofCreation(method, arguments);
+        SqlEffect effect = SqlEffect.isUpdatable(method, arguments) ? SqlEffect.UNKNOWN : SqlEffect.READ;
         if (arguments != null && arguments[0] instanceof String sql) {
-            beforeStatement(sql, effect);
+            beforeStatement(sql, effect.and(read(sql).effect()));
             return call.run();
         }
         return watch((Statement) Objects.requireNonNull(call.run()), effect);
     }
 
-    /** A call can have written since the statement was created. */
+    int calleeWriteCount() {
+        return writes == null ? 0 : writes.calleeWriteCount();
+    }
+
+    /** A call has written since the statement was created and checked. */
     void beforeExecution(String sql) {
         if (writes != null) {
-            conflicts.warn(writes, database, connection, sql);
+            conflicts.warn(writes, database, connection, read(sql));
         }
     }
 
@@ -90,9 +100,17 @@ final class EnlistedWrites {
         return written.remains();
     }
 
-    private static boolean mayChangeData(String sql) {
-        return SqlEffect.of(sql) != SqlEffect.READ
-                && SqlNames.of(sql).map(names -> !names.targets().isEmpty()).orElse(true);
+    /** The creation and the executions of a statement usually follow each other. */
+    private StatementText read(String sql) {
+        if (!last.sql().equals(sql)) {
+            last = StatementText.of(sql);
+        }
+        return last;
+    }
+
+    private boolean mayChangeData(String sql) {
+        return read(sql).effect() != SqlEffect.READ
+                && read(sql).names().map(names -> !names.targets().isEmpty()).orElse(true);
     }
 
     /** The driver's own API can write to any table. */
@@ -104,25 +122,22 @@ final class EnlistedWrites {
     }
 
     private void beforeStatement(String sql, SqlEffect effect) {
-        conflicts.check(Objects.requireNonNull(writes), database, connection, sql);
+        conflicts.check(Objects.requireNonNull(writes), database, connection, read(sql));
         track(sql, effect);
     }
 
     private void track(String sql, SqlEffect effect) {
         if (effect != SqlEffect.READ) {
             warnIfCommitting(sql);
-            written.add(sql);
+            written.add(read(sql));
             hasWritten = true;
         }
     }
 
     /** The state of the session reveals a later commit, but not one that the first statement contains. */
     private void warnIfCommitting(String sql) {
-        if (!hasWritten && SqlEffect.isCommittingScript(sql)) {
-            log.warn(
-                    "A transaction runs a script that contains COMMIT in '{}', so a rollback does not undo its changes. Remove BEGIN and"
-                            + " COMMIT from it, or run it with propagation NOT_SUPPORTED",
-                    database.name());
+        if (!hasWritten && read(sql).isCommittingScript()) {
+            problems.report(JtaProblem.COMMITTING_SCRIPT, database.name());
         }
     }
 
@@ -139,7 +154,7 @@ final class EnlistedWrites {
                     if ((name.startsWith("execute") || name.equals("addBatch"))
                             && arguments != null
                             && arguments[0] instanceof String sql) {
-                        SqlEffect effect = least.and(SqlEffect.of(sql));
+                        SqlEffect effect = least.and(read(sql).effect());
                         if (known.calleeWriteCount() == atCreation) {
                             beforeStatement(sql, effect);
                         } else {

@@ -1,5 +1,7 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.JtaProblem;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.DecisionLog;
 import jakarta.transaction.RollbackException;
@@ -136,10 +138,8 @@ public class EnlistingDataSource implements DataSource {
         if (transaction.lockWaits().isLimitedAcrossServices()
                 && checkedLockWait.compareAndSet(false, true)
                 && !ConnectionLockWait.isSupported(connection)) {
-            log.warn(
-                    "distlock.txn.lock-wait has no effect on '{}', because it supports only PostgreSQL, MySQL and MariaDB."
-                            + " Set a lock timeout in that database",
-                    participant().name());
+            TransactionProblems.of(transaction.transaction())
+                    .report(JtaProblem.LOCK_WAIT_UNSUPPORTED, participant().name());
         }
     }
 

@@ -2,7 +2,8 @@ package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.Transaction;
-import io.distlock.txn.engine.DatabaseWrites;
+import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.TableConflicts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -37,13 +37,10 @@ final class MySqlXaResource extends DelegatingXaResource {
 
     /** Returns the driver's resource unchanged unless the server is MySQL or MariaDB. */
     static XAResource wrapIfNeeded(Connection connection, XAResource driver) throws SQLException {
-        DatabaseMetaData database = connection.getMetaData();
-        String product = database.getDatabaseProductName();
-        if (!product.equals("MySQL") && !product.equals("MariaDB")) {
+        if (!DatabaseProduct.MYSQL.isBehind(connection)) {
             return driver;
         }
-        boolean isMariaDb = product.equals("MariaDB")
-                || database.getDatabaseProductVersion().contains("MariaDB");
+        boolean isMariaDb = DatabaseProduct.isMariaDb(connection);
         return isMariaDb || !detachesOnPrepare(connection)
                 ? new MySqlXaResource(connection, driver, isMariaDb)
                 : new DetachingXaResource(connection);

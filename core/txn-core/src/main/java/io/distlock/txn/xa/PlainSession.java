@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -27,14 +28,14 @@ public record PlainSession(
         }
         DatabaseMetaData database = physical.getMetaData();
         XAResource resource =
-                switch (database.getDatabaseProductName()) {
-                    case "MySQL", "MariaDB" -> MySqlXaResource.wrapIfNeeded(physical, new MySqlStatements(physical));
-                    case "H2" -> new H2XaResource(physical);
+                switch (DatabaseProduct.of(physical)) {
+                    case MYSQL -> MySqlXaResource.wrapIfNeeded(physical, new MySqlStatements(physical));
+                    case H2 -> new H2XaResource(physical);
                     default ->
                         throw new SQLFeatureNotSupportedException(
                                 "%s with the driver %s %s cannot join a distributed transaction on an ordinary connection (%s)"
                                         .formatted(
-                                                database.getDatabaseProductName(),
+                                                DatabaseProduct.nameOf(physical),
                                                 database.getDriverName(),
                                                 database.getDriverVersion(),
                                                 physical.getClass().getName()));

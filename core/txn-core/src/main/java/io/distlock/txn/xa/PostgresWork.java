@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
@@ -43,10 +44,8 @@ final class PostgresWork implements SessionWork {
         }
         observeState();
         if (endedByWork) {
-            throw new SQLException(
-                    "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed"
-                            + " that way remain, and the rest rolls back. Let the distributed transaction complete it",
-                    ENDED_BY_WORK);
+            throw TransactionProblem.ENDED_BY_APPLICATION.rejection(
+                    message -> new SQLException(message, ENDED_BY_WORK));
         }
     }
 
@@ -55,8 +54,7 @@ final class PostgresWork implements SessionWork {
         compareStartTime();
         requireOpen();
         if (session.isFailed()) {
-            throw new SQLException(
-                    "The database aborted the transaction after an error that the application ignored", GIVEN_UP);
+            throw TransactionProblem.IGNORED_SQL_ERROR.rejection(message -> new SQLException(message, GIVEN_UP));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -16,7 +17,7 @@ public interface SessionWork {
         if (postgres.isPresent()) {
             return new PostgresWork(postgres.get());
         }
-        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+        return DatabaseProduct.POSTGRESQL.isBehind(connection)
                 ? new PortablePostgresWork(connection)
                 : new MarkedWork(connection);
     }

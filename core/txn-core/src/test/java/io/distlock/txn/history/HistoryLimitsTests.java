@@ -3,7 +3,7 @@ package io.distlock.txn.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.history.RecentOutcome.Kind;
 import io.distlock.txn.history.RecentOutcome.LaterCommit;
 import java.time.Instant;

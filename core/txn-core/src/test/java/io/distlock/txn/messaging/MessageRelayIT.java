@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.spi.BranchStatus;
@@ -477,7 +478,7 @@ class MessageRelayIT extends RelayFixture {
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> one.participant.branchOf(transaction).add(id -> message(id, largest + "a".repeat(200))))
-                .withMessageContaining("too large");
+                .withMessageEndingWith(MessageProblem.TOO_LARGE.tag());
         rejected.add(largest);
 
         transaction.commit();

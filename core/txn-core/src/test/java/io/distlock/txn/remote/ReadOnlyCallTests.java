@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.ParticipantCalls;
@@ -57,7 +58,9 @@ class ReadOnlyCallTests {
             call(transaction, Services::reserve);
         }
 
-        assertThatIllegalStateException().isThrownBy(this::open).withMessageContaining("64 branches");
+        assertThatIllegalStateException()
+                .isThrownBy(this::open)
+                .withMessageContainingAll(TransactionProblem.TOO_MANY_BRANCHES.tag(), "64 branches");
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
         assertThat(services.stock.branches.values()).hasSize(64).containsOnly(BranchStatus.COMMITTED);
     }

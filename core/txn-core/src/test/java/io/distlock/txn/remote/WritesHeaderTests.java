@@ -3,10 +3,10 @@ package io.distlock.txn.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.engine.DatabaseWrites.Mode;
-import io.distlock.txn.engine.DatabaseWrites.Summary;
-import io.distlock.txn.engine.DatabaseWrites.Write;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.DatabaseWrites.Mode;
+import io.distlock.txn.conflict.DatabaseWrites.Summary;
+import io.distlock.txn.conflict.DatabaseWrites.Write;
+import io.distlock.txn.conflict.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

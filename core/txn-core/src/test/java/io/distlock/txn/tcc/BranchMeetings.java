@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionCoordinator.Scope;
@@ -205,7 +206,7 @@ abstract class BranchMeetings {
                 .isInstanceOfAny(LocalTransactionException.class, IllegalStateException.class)
                 .hasMessageContaining(
                         server().platform().equals("postgresql")
-                                ? "ignored a SQL error"
+                                ? TccProblem.IGNORED_SQL_ERROR.tag()
                                 : "ended the local transaction");
 
         assertThat(steps()).isEmpty();

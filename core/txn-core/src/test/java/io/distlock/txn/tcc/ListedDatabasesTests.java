@@ -2,18 +2,24 @@ package io.distlock.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
+import io.distlock.txn.LoggedProblems;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ListedDatabasesTests {
 
     private final Routing routing = new Routing();
-    private final List<String> warnings = new ArrayList<>();
-    private final ListedDatabases databases = new ListedDatabases("Ledger", routing, warnings::add);
+
+    @RegisterExtension
+    final LoggedProblems logged = new LoggedProblems();
+
+    private final ListedDatabases databases = new ListedDatabases("Ledger", routing, Problems.withDefaults(false));
 
     @Test
     void keysAreNotReadForEveryTry() {
@@ -26,7 +32,7 @@ class ListedDatabasesTests {
     void eachUnlistedKeyIsReportedOnce() {
         tryIn("south", "west", "south", "north", "west");
 
-        assertThat(warnings)
+        assertThat(logged.of(TccProblem.UNLISTED_DATABASE))
                 .satisfiesExactly(first -> assertThat(first).contains("'south'"), second -> assertThat(second)
                         .contains("'west'"));
     }
@@ -38,7 +44,7 @@ class ListedDatabasesTests {
 
         tryIn("south");
 
-        assertThat(warnings).isEmpty();
+        assertThat(logged.of(TccProblem.UNLISTED_DATABASE)).isEmpty();
     }
 
     @Test
@@ -47,7 +53,10 @@ class ListedDatabasesTests {
         routing.key = null;
 
         assertThat(databases.current()).isNull();
-        assertThat(warnings).singleElement().asString().contains("'null'");
+        assertThat(logged.of(TccProblem.UNLISTED_DATABASE))
+                .singleElement()
+                .asString()
+                .contains("'null'");
     }
 
     @Test
@@ -58,7 +67,10 @@ class ListedDatabasesTests {
 
         tryIn("north", "north");
 
-        assertThat(warnings).singleElement().asString().contains("directory is down");
+        assertThat(logged.of(TccProblem.UNLISTED_DATABASE))
+                .singleElement()
+                .asString()
+                .contains("directory is down");
     }
 
     @Test
@@ -67,7 +79,7 @@ class ListedDatabasesTests {
             tryIn("tenant" + i);
         }
 
-        assertThat(warnings).hasSize(ListedDatabases.REPORTED_MAX);
+        assertThat(logged.of(TccProblem.UNLISTED_DATABASE)).hasSize(ListedDatabases.REPORTED_MAX);
     }
 
     private void tryIn(String... keys) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.distlock.devservers.TcpProxy;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
@@ -117,7 +118,8 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
 
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(() -> orders.execute("select 1"))
-                        .withMessageMatching(".*was cut off.* its timeout of 60000 ms.*");
+                        .withMessageContainingAll(
+                                TransactionProblem.CONNECTION_CUT_OFF.tag(), "its timeout of 60000 ms");
                 assertThatExceptionOfType(RollbackException.class)
                         .isThrownBy(() -> manager().commit())
                         .withMessageContaining("was not decided within its timeout");
@@ -213,7 +215,7 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
         orders.execute("commit");
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> orders.execute("insert into entry (id) values (29)"))
-                .withMessageContaining("with a COMMIT or ROLLBACK statement");
+                .withMessageContaining(TransactionProblem.ENDED_BY_APPLICATION.tag());
 
         assertThatExceptionOfType(RollbackException.class)
                 .isThrownBy(() -> manager().commit());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.devservers.PostgresServer;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import java.sql.Connection;
@@ -196,6 +197,18 @@ class PostgresXaResourceIT {
     }
 
     @Test
+    void rollbackAfterAnIgnoredErrorNamesItsCause() throws Exception {
+        resource.start(xid, XAResource.TMNOFLAGS);
+        insert(1);
+        assertThatExceptionOfType(SQLException.class).isThrownBy(() -> insert(1));
+        resource.end(xid, XAResource.TMSUCCESS);
+
+        assertThatExceptionOfType(XAException.class)
+                .isThrownBy(() -> resource.prepare(xid))
+                .withStackTraceContaining(TransactionProblem.IGNORED_SQL_ERROR.tag());
+    }
+
+    @Test
     void workThatEndsItsTransactionItselfRollsBack() throws Exception {
         for (boolean onePhase : new boolean[] {true, false}) {
             for (String end : new String[] {"commit", "rollback"}) {
@@ -220,7 +233,7 @@ class PostgresXaResourceIT {
             int next = id;
             assertThatExceptionOfType(SQLException.class)
                     .isThrownBy(() -> insert(next))
-                    .withMessageContaining("with a COMMIT or ROLLBACK statement");
+                    .withMessageContaining(TransactionProblem.ENDED_BY_APPLICATION.tag());
         }
         resource.end(xid, XAResource.TMSUCCESS);
 

@@ -3,8 +3,10 @@ package io.distlock.lock.autoconfigure.adapter;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.shedlock.DistlockLockProvider;
+import io.distlock.spring.settings.ApplicationProblems;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,7 +21,9 @@ public final class DistlockShedLockAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
-    DistlockLockProvider distlockLockProvider(LockManager locks) {
-        return DistlockLockProvider.create(locks);
+    DistlockLockProvider distlockLockProvider(LockManager locks, BeanFactory beans) {
+        DistlockLockProvider provider = DistlockLockProvider.create(locks);
+        provider.reportTo(ApplicationProblems.of(beans));
+        return provider;
     }
 }

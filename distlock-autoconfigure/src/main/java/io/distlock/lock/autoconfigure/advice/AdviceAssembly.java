@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.advice;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.interceptor.LockAdviceParts;
 import io.distlock.lock.interceptor.LockManagers;
@@ -11,7 +12,7 @@ import io.distlock.lock.interceptor.optimistic.OptimisticSupport;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.lock.interceptor.optimistic.VersionManagers;
 import io.distlock.lock.interceptor.session.SessionCacheCheck;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionVariables;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -29,6 +30,7 @@ final class AdviceAssembly {
         ObjectProvider<LockManagers> managers = beans.getBeanProvider(LockManagers.class);
         ObjectProvider<WorkObserver> observers = beans.getBeanProvider(WorkObserver.class);
         ObjectProvider<TaskDecorator> decorators = beans.getBeanProvider(TaskDecorator.class);
+        Problems problems = ApplicationProblems.of(beans);
         return new LockAdviceParts(
                 SingletonSupplier.of(managers::getObject),
                 optimistic(beans),
@@ -36,10 +38,12 @@ final class AdviceAssembly {
                         name -> properties.getObject().settings(name),
                         environment::resolveRequiredPlaceholders,
                         SpringTransactions.optimistic()::begins,
-                        ExpressionVariables.of(beans)),
+                        ExpressionVariables.of(beans),
+                        problems),
                 WorkThreads.create(work -> decorated(work, decorators)),
-                SingletonSupplier.of(() -> SessionCacheCheck.around(observers.getIfAvailable(() -> WorkObserver.NONE))),
-                StrictMode.of(environment));
+                SingletonSupplier.of(
+                        () -> SessionCacheCheck.around(observers.getIfAvailable(() -> WorkObserver.NONE), problems)),
+                problems);
     }
 
     private static OptimisticSupport optimistic(BeanFactory beans) {

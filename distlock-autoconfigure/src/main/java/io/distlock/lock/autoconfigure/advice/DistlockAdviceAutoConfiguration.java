@@ -7,7 +7,7 @@ import io.distlock.lock.interceptor.DistributedLockAdvisor;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import io.distlock.lock.interceptor.EarlyBeanValidator;
 import io.distlock.lock.interceptor.LockManagers;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -44,13 +44,14 @@ public final class DistlockAdviceAutoConfiguration {
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static DistributedLockValidator distributedLockValidator(
-            ObjectProvider<DistributedLockAdvisor> advisor, Environment environment) {
-        return new DistributedLockValidator(advisor::getObject, StrictMode.of(environment));
+            ObjectProvider<DistributedLockAdvisor> advisor, BeanFactory beans) {
+        return new DistributedLockValidator(advisor::getObject, ApplicationProblems.of(beans));
     }
 
     @Bean
-    static LockSectionCheck lockSectionCheck(ConfigurableEnvironment environment, DistributedLockValidator validator) {
-        return new LockSectionCheck(environment, validator::lockNames);
+    static LockSectionCheck lockSectionCheck(
+            ConfigurableEnvironment environment, DistributedLockValidator validator, BeanFactory beans) {
+        return new LockSectionCheck(environment, validator::lockNames, ApplicationProblems.of(beans));
     }
 
     @Bean

@@ -8,6 +8,8 @@ import io.distlock.lock.interceptor.LockLostListenerRegistrar;
 import io.distlock.lock.interceptor.LockLostTransactionListener;
 import io.distlock.lock.interceptor.OptimisticTransactionListener;
 import io.distlock.lock.interceptor.call.EarlyReleaseCheck;
+import io.distlock.spring.settings.ApplicationProblems;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -60,8 +62,8 @@ public final class DistlockTransactionAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(name = "distlockEarlyReleaseCheck")
-    LockEngineCustomizer distlockEarlyReleaseCheck() {
-        EarlyReleaseCheck check = new EarlyReleaseCheck();
+    LockEngineCustomizer distlockEarlyReleaseCheck(BeanFactory beans) {
+        EarlyReleaseCheck check = new EarlyReleaseCheck(ApplicationProblems.of(beans));
         return new LockEngineCustomizer() {
             @Override
             public LockManager manager(String name, LockManager manager) {

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.advice;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.spring.settings.NearestName;
 import io.distlock.spring.settings.SectionVariables;
 import java.util.HashSet;
@@ -31,10 +33,12 @@ final class LockSectionCheck implements ApplicationListener<ContextRefreshedEven
 
     private final ConfigurableEnvironment environment;
     private final Supplier<Set<String>> lockNames;
-    private final Set<String> told = new HashSet<>(); // by the thread that starts the context
+    private final Problems problems;
+    private final Set<String> checked = new HashSet<>(); // by the thread that starts the context
 
     /** @param lockNames of all annotated methods */
-    LockSectionCheck(ConfigurableEnvironment environment, Supplier<Set<String>> lockNames) {
+    LockSectionCheck(ConfigurableEnvironment environment, Supplier<Set<String>> lockNames, Problems problems) {
+        this.problems = problems;
         this.environment = environment;
         this.lockNames = lockNames;
     }
@@ -68,27 +72,16 @@ final class LockSectionCheck implements ApplicationListener<ContextRefreshedEven
 
     private void checkLock(String typed, String section) {
         Set<String> known = lockNames.get();
-        if (known.isEmpty() || known.stream().anyMatch(lock -> isSame(lock, section))) {
+        if (known.isEmpty() || known.stream().anyMatch(lock -> isSame(lock, section)) || !checked.add(section)) {
             return;
         }
         Optional<String> meant = NearestName.of(section, known);
         if (meant.isPresent()) {
-            tell(
-                    section,
-                    "{} is for a lock that no annotation names. Did you mean '{}'? Ignore this if the lock is acquired programmatically",
-                    typed,
-                    meant.get());
+            problems.report(LockProblem.UNKNOWN_SECTION, typed, meant.get());
         } else if (!typed.matches("[\\w.\\[\\]-]+")) {
-            tell(section, "{} has no effect: names of locks have only a to z, 0 to 9 and dashes", typed);
-        } else if (told.add(section)) {
+            problems.report(LockProblem.INVALID_SECTION, typed);
+        } else {
             log.info("{} is for a lock that no annotation names, so it applies only to programmatic use", typed);
-        }
-    }
-
-    /** Once for each subject, however many sources and properties have it. */
-    private void tell(String subject, String message, Object... arguments) {
-        if (told.add(subject)) {
-            log.warn(message, arguments);
         }
     }
 

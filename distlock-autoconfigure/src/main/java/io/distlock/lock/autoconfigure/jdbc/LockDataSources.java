@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.jdbc;
 
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.lock.autoconfigure.LockConfigurationException;
 import io.distlock.spring.BeanChoice;
@@ -8,12 +9,11 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.jdbc.DatabaseDriver;
 
@@ -26,8 +26,6 @@ final class LockDataSources {
      * @param afterClose gives back what was made for the store, once it is closed
      */
     record Opened(DataSource dataSource, Runnable afterClose) {}
-
-    private static final Logger log = LoggerFactory.getLogger(LockDataSources.class);
 
     /** Ids of {@link DatabaseDriver}; the others are those that have locks, and what speaks like one of them. */
     private static final Set<String> WITHOUT_LOCKS =
@@ -94,10 +92,7 @@ final class LockDataSources {
             if (reserved.isPresent()) {
                 return new Opened(reserved.get().dataSource(), reserved.get()::close);
             }
-            log.warn(
-                    "Locks share the connections of the application and wait when its pool is exhausted. Reserving connections requires"
-                            + " a HikariCP or Druid pool, and HikariCP on the class path. Define a DataSource with two connections as"
-                            + " @Bean(defaultCandidate = false), and set distlock.jdbc.data-source to its name");
+            ApplicationProblems.of(beans).report(LockProblem.SHARED_POOL);
         }
         if (kind == DataSourceKind.FIXED) {
             return new Opened(found, () -> {});

@@ -4,7 +4,7 @@ import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.zookeeper.ZooKeeperRuntimeHints;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.ZooKeeper;
@@ -19,7 +19,6 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of the store type {@code zookeeper}. Whether the application has servers or a client for it, and which, is
@@ -49,13 +48,12 @@ public final class DistlockZooKeeperAutoConfiguration {
             DistlockProperties locks,
             ZooKeeperLockProperties properties,
             ZooKeeperConnectionDetails details,
-            ConfigurableListableBeanFactory beans,
-            Environment environment) {
+            ConfigurableListableBeanFactory beans) {
         return new ZooKeeperLockStoreFactory(
                 locks.keyPrefix(),
                 properties,
                 details,
                 new BeanChoice<>(CuratorFramework.class, "distlock.zookeeper.client", properties.client(), beans),
-                StrictMode.of(environment));
+                ApplicationProblems.of(beans));
     }
 }

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.autoconfigure.LockConfigurationException;
 import io.distlock.lock.autoconfigure.LockStoreFactory;
 import io.distlock.lock.spi.LockStore;
@@ -7,11 +9,9 @@ import io.distlock.lock.zookeeper.ZooKeeperLockStore;
 import io.distlock.lock.zookeeper.ZooKeeperLockStoreOptions;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.UnresolvedPlaceholders;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
 import java.util.Optional;
-import org.apache.commons.logging.LogFactory;
 import org.apache.curator.framework.CuratorFramework;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,19 +25,19 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
     private final ZooKeeperLockProperties properties;
     private final ZooKeeperConnectionDetails details;
     private final BeanChoice<CuratorFramework> clients;
-    private final StrictMode strict;
+    private final Problems problems;
 
     ZooKeeperLockStoreFactory(
             String rootNode,
             ZooKeeperLockProperties properties,
             ZooKeeperConnectionDetails details,
             BeanChoice<CuratorFramework> clients,
-            StrictMode strict) {
+            Problems problems) {
         this.rootNode = rootNode;
         this.properties = properties;
         this.details = details;
         this.clients = clients;
-        this.strict = strict;
+        this.problems = problems;
     }
 
     @Override
@@ -71,11 +71,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
             if (hasServers()) {
-                strict.report(
-                        LogFactory.getLog(getClass()),
-                        "distlock.zookeeper.connect-string has no effect: locks use the CuratorFramework bean '%s'."
-                                .formatted(bean.get()),
-                        "Remove the property or the bean.");
+                problems.report(LockProblem.UNUSED_CONNECT_STRING, bean.get());
             }
             return new Created(ZooKeeperLockStore.create(clients.get(bean.get()), options()), () -> {});
         }
@@ -92,10 +88,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         if (credentials != null && properties.auth().isSet()) {
             client.login(properties.auth().scheme(), credentials);
         } else if (properties.acl() == null) {
-            log.warn(
-                    "Every client that reaches ZooKeeper at {} can read and remove the locks: set"
-                            + " distlock.zookeeper.auth.credentials, or distlock.zookeeper.acl=open if that is meant",
-                    details.getConnectString());
+            problems.report(LockProblem.OPEN_ZOOKEEPER, details.getConnectString());
         }
         if (properties.effectiveAcl() == ZooKeeperLockProperties.Acl.CREATOR_ALL) {
             client.ownNodes();

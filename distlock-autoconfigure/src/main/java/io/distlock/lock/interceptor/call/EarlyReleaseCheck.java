@@ -1,5 +1,8 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.diagnostics.Action;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
@@ -10,22 +13,30 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns once per lock name when an exclusive lock is acquired programmatically inside a writing transaction and released before that
- * transaction ends. It never rejects a call, because the lock may protect something other than the transaction's data. Thread-safe.
+ * Reports when an exclusive lock is acquired programmatically inside a writing transaction and released before that
+ * transaction ends. By default it only warns, because the lock may protect something other than the transaction's data. Thread-safe.
  */
 public final class EarlyReleaseCheck {
 
-    private static final Log logger = LogFactory.getLog(EarlyReleaseCheck.class);
     private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             EarlyReleaseCheck.class.getClassLoader());
 
+    private final Problems problems;
+
+    /** These locks are no longer watched. */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    public EarlyReleaseCheck(Problems problems) {
+        this.problems = problems;
+    }
+
+    boolean rejects() {
+        return problems.actionOf(LockProblem.EARLY_RELEASE) == Action.REJECT;
+    }
 
     /** Adds the check to the blocking methods of a manager. Requires Spring's transaction support. */
     public LockManager around(LockManager manager) {
@@ -52,15 +63,8 @@ public final class EarlyReleaseCheck {
     }
 
     void report(String name) {
-        if (reported.add(name)) {
-            logger.warn(
-                    ("Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can"
-                                    + " read the data before this transaction commits, so updates can be lost. Acquire the lock before the"
-                                    + " transaction begins, use @DistributedLock, or release the lock in"
-                                    + " TransactionSynchronization.afterCompletion. Ignore this warning if the lock does not protect data that"
-                                    + " this transaction writes.")
-                            .formatted(name));
-        }
+        problems.report(LockProblem.EARLY_RELEASE, name);
+        reported.add(name);
     }
 
     private final class CheckedManager implements LockManager {

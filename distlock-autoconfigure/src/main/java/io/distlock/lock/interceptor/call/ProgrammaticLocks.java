@@ -67,8 +67,22 @@ final class ProgrammaticLocks implements TransactionSynchronization {
     }
 
     /** Only this callback reports, so locks that are acquired or released in later callbacks cause no warning. */
+    /** Spring only logs an exception of {@link #beforeCompletion}, so a rejection comes earlier. */
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        if (check.rejects()) {
+            report();
+        }
+    }
+
     @Override
     public void beforeCompletion() {
+        if (!check.rejects()) {
+            report();
+        }
+    }
+
+    private void report() {
         handles.forEach(this::recordIfReleased);
         releasedNames.forEach(check::report);
     }

@@ -1,5 +1,7 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
@@ -7,14 +9,11 @@ import io.distlock.lock.interceptor.operation.ReturnKind;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
-import io.distlock.spring.settings.StrictMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -27,14 +26,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class SpringAfterTransaction implements AfterTransaction {
 
-    private static final Log logger = LogFactory.getLog(SpringAfterTransaction.class);
+    private final Problems problems;
 
-    private final StrictMode strict;
-    private final StrictMode lenient = new StrictMode(false);
     private final TransactionIsolation isolation = new TransactionIsolation();
 
-    public SpringAfterTransaction(StrictMode strict) {
-        this.strict = strict;
+    public SpringAfterTransaction(Problems problems) {
+        this.problems = problems;
     }
 
     @Override
@@ -61,34 +58,29 @@ public final class SpringAfterTransaction implements AfterTransaction {
     public void checkIsolation(LockedCall call) {
         ReturnKind kind = call.operation().returnKind();
         if (kind == ReturnKind.PLAIN || kind == ReturnKind.STAGE) {
-            checkIsolation(call, LockContext.current(), strict);
+            checkIsolation(call, LockContext.current(), LockProblem.INSIDE_SNAPSHOT);
         }
     }
 
     @Override
     public void checkIsolationOfSubscriber(LockedCall call, LockContext held) {
-        checkIsolation(call, held, lenient);
+        checkIsolation(call, held, LockProblem.POSSIBLY_INSIDE_SNAPSHOT);
     }
 
-    private void checkIsolation(LockedCall call, LockContext held, StrictMode mode) {
+    private void checkIsolation(LockedCall call, LockContext held, LockProblem ofLocal) {
         if (!isActive()) {
             return;
         }
         int local = isolation.current();
         int level = Math.max(local, DeferredCommit.joinedSnapshotIsolation());
         if (level >= TransactionDefinition.ISOLATION_REPEATABLE_READ && acquiresInsideTransaction(call, held)) {
-            // Released programs take locks between the local transactions of a distributed one, also in strict mode.
-            (local >= TransactionDefinition.ISOLATION_REPEATABLE_READ ? mode : lenient)
-                    .report(
-                            logger,
-                            ("Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see"
-                                            + " the changes of the previous lock holder, and updates can be lost.")
-                                    .formatted(
-                                            call.operation().name(),
-                                            level == TransactionDefinition.ISOLATION_REPEATABLE_READ
-                                                    ? "REPEATABLE READ"
-                                                    : "SERIALIZABLE"),
-                            "Acquire the lock before the transaction begins, or use READ COMMITTED.");
+            // Correct programs take locks between the local transactions of a distributed one.
+            problems.report(
+                    local >= TransactionDefinition.ISOLATION_REPEATABLE_READ
+                            ? ofLocal
+                            : LockProblem.POSSIBLY_INSIDE_SNAPSHOT,
+                    call.operation().name(),
+                    level == TransactionDefinition.ISOLATION_REPEATABLE_READ ? "REPEATABLE READ" : "SERIALIZABLE");
         }
     }
 

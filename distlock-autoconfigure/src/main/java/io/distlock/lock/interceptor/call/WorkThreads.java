@@ -1,12 +1,12 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.spring.CallerContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.core.task.TaskDecorator;
@@ -31,14 +31,14 @@ public final class WorkThreads {
 
     /** @param context takes what belongs to the calling thread along */
     public static WorkThreads create(TaskDecorator context) {
-        AtomicInteger number = new AtomicInteger();
         return new WorkThreads(
                 new ThreadPoolExecutor(
-                        0, Integer.MAX_VALUE, IDLE_SECONDS_MAX, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                            Thread thread = new Thread(task, "distlock-work-" + number.incrementAndGet());
-                            thread.setDaemon(true);
-                            return thread;
-                        }),
+                        0,
+                        Integer.MAX_VALUE,
+                        IDLE_SECONDS_MAX,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        DaemonThreads.numbered("distlock-work-")),
                 context);
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.spel.ExpressionTypes;
 import java.util.Collection;
@@ -50,11 +51,7 @@ public final class CollectionKeyCheck {
     }
 
     private void warn(Findings target) {
-        target.warn(
-                types.method(),
-                "does not exclude calls with overlapping elements: key = \"%s\" is one lock for a whole collection"
-                        .formatted(types.text()),
-                "To lock each element, put the collection in keys. For one composite key, list its parts: key = \"{#a, #b}\".");
+        target.report(LockProblem.COLLECTION_KEY, types.method(), types.text());
     }
 
     /** Bytes and characters form one value, such as a hash. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.spel.ExpressionTypes;
 import java.lang.reflect.Method;
@@ -24,8 +25,6 @@ import org.springframework.util.ClassUtils;
  * types are checked at startup, and the arguments of other types in each call. Thread-safe.
  */
 public final class IdentityKeyCheck {
-
-    private static final String REMEDY = "Use a property that identifies it, such as #order.id.";
 
     private final SpelNode root;
     private final ExpressionTypes types;
@@ -55,7 +54,7 @@ public final class IdentityKeyCheck {
                 if (argument != null
                         && text.contains(argument.getClass().getName() + "@")
                         && hasIdentityText(argument.getClass())) {
-                    target.warn(types.method(), problem(argument.getClass()), REMEDY);
+                    report(argument.getClass(), false, target);
                 }
             }
         }
@@ -116,16 +115,12 @@ public final class IdentityKeyCheck {
 
     /** @param certain false if a subclass may override the method */
     private void report(Class<?> type, boolean certain, Findings findings) {
-        if (certain) {
-            findings.report(types.method(), problem(type), REMEDY);
-        } else {
-            findings.warn(types.method(), problem(type), REMEDY);
-        }
-    }
-
-    private String problem(Class<?> type) {
-        return "locks different keys for equal arguments: %s = \"%s\" uses the identity of %s"
-                .formatted(types.attribute(), types.text(), type.getTypeName());
+        findings.report(
+                certain ? LockProblem.IDENTITY_KEY : LockProblem.POSSIBLE_IDENTITY_KEY,
+                types.method(),
+                types.attribute(),
+                types.text(),
+                type.getTypeName());
     }
 
     private static boolean isCall(SpelNode node, String name) {

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.operation;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
@@ -37,6 +38,7 @@ public final class LockOperationSource {
     private final StringValueResolver placeholders;
     private final BiPredicate<Method, Class<?>> beginsTransaction;
     private final ExpressionVariables variables;
+    private final Problems problems;
     private final Map<MethodClassKey, LockOperation> operations = new ConcurrentHashMap<>();
 
     /** @param beginsTransaction whether a method of a class begins a transaction where there is none */
@@ -44,7 +46,9 @@ public final class LockOperationSource {
             Function<String, LockSettings> settingsByName,
             StringValueResolver placeholders,
             BiPredicate<Method, Class<?>> beginsTransaction,
-            ExpressionVariables variables) {
+            ExpressionVariables variables,
+            Problems problems) {
+        this.problems = problems;
         this.settingsByName = settingsByName;
         this.placeholders = placeholders;
         this.beginsTransaction = beginsTransaction;
@@ -82,6 +86,7 @@ public final class LockOperationSource {
                 method,
                 MethodParameters.of(method, found.getSource()),
                 variables,
+                problems,
                 DistributedLockConfigurationException::new);
         String name = name(method, annotation);
         LockSettings settings = settingsByName.apply(name);
@@ -208,7 +213,10 @@ public final class LockOperationSource {
     /** @param rule refuses what is out of range */
     private Optional<Duration> duration(Method method, String attribute, String value, Function<Duration, ?> rule) {
         DurationAttribute duration = new DurationAttribute(
-                attribute, "@DistributedLock on " + DistributedLockConfigurationException.describe(method), rule);
+                attribute,
+                "@DistributedLock on " + DistributedLockConfigurationException.describe(method),
+                rule,
+                problems);
         return text(method, attribute, value)
                 .map(text -> duration.parse(
                         text, (problem, action) -> new DistributedLockConfigurationException(method, problem, action)));

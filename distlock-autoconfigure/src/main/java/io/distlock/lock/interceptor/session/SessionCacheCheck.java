@@ -1,5 +1,8 @@
 package io.distlock.lock.interceptor.session;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.interceptor.call.LockedCall;
@@ -30,15 +33,19 @@ public final class SessionCacheCheck implements WorkObserver {
 
     private final WorkObserver next;
     private final List<SessionCache> caches;
+    private final Problems problems;
+
+    /** These locks are no longer watched. */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    private SessionCacheCheck(WorkObserver next, List<SessionCache> caches) {
+    private SessionCacheCheck(WorkObserver next, List<SessionCache> caches, Problems problems) {
         this.next = next;
+        this.problems = problems;
         this.caches = List.copyOf(caches);
     }
 
     /** Adds the check to an observer, if Hibernate or MyBatis is on the class path. */
-    public static WorkObserver around(WorkObserver next) {
+    public static WorkObserver around(WorkObserver next, Problems problems) {
         if (!isPresent("org.springframework.transaction.support.TransactionSynchronizationManager")) {
             return next;
         }
@@ -55,7 +62,7 @@ public final class SessionCacheCheck implements WorkObserver {
                 && MyBatisSessionCache.internals().checkOrWarn(logger, UNCHECKED)) {
             caches.add(new MyBatisSessionCache());
         }
-        return caches.isEmpty() ? next : new SessionCacheCheck(next, caches);
+        return caches.isEmpty() ? next : new SessionCacheCheck(next, caches, problems);
     }
 
     @Override
@@ -117,14 +124,13 @@ public final class SessionCacheCheck implements WorkObserver {
         try {
             String name = call.operation().name();
             watch.end().ifPresent(finding -> {
-                if (reported.add(name)) {
-                    logger.warn("Lock '%s' does not prevent lost updates in %s: %s"
-                            .formatted(
-                                    name,
-                                    ClassUtils.getQualifiedMethodName(
-                                            call.operation().method()),
-                                    finding));
-                }
+                reported.add(name);
+                problems.report(
+                        LockProblem.DATA_READ_BEFORE_LOCK,
+                        name,
+                        new Detail(ClassUtils.getQualifiedMethodName(
+                                call.operation().method())),
+                        new Detail(finding));
             });
         } catch (RuntimeException | LinkageError e) {
             cannotInspect(e);

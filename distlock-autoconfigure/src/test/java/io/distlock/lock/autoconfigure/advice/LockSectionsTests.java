@@ -1,15 +1,22 @@
 package io.distlock.lock.autoconfigure.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.ConfigProblem;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -40,7 +47,7 @@ class LockSectionsTests {
         runner.withPropertyValues(property + "=20s")
                 .run(context -> assertThat(leaseTime(context, "stock-items")).isEqualTo(Duration.ofSeconds(20)));
 
-        assertThat(output).doesNotContain("has no effect", "no annotation names");
+        assertThat(output).doesNotContain("has no effect", LockProblem.UNKNOWN_SECTION.tag());
     }
 
     @ParameterizedTest
@@ -55,7 +62,7 @@ class LockSectionsTests {
         withVariable(variable)
                 .run(context -> assertThat(leaseTime(context, lock)).isEqualTo(Duration.ofSeconds(20)));
 
-        assertThat(output).doesNotContain("has no effect", "no annotation names");
+        assertThat(output).doesNotContain("has no effect", LockProblem.UNKNOWN_SECTION.tag());
     }
 
     @Test
@@ -77,22 +84,29 @@ class LockSectionsTests {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output)
-                .containsOnlyOnce("no annotation names")
+                .containsOnlyOnce(LockProblem.UNKNOWN_SECTION.tag())
                 .contains("DISTLOCK_LOCKS_STOK_ITEMS_LEASE_TIME is for a lock", "Did you mean 'stock-items'?");
     }
 
+    static Stream<Arguments> settingsWithoutEffect() {
+        return Stream.of(
+                arguments("distlock.locks.stok.lease-time", LockProblem.UNKNOWN_SECTION, "Did you mean 'stock'?"),
+                arguments(
+                        "distlock.locks.stock.lease-tme",
+                        ConfigProblem.UNKNOWN_PROPERTY,
+                        "nearest name is distlock.locks.stock.lease-time"),
+                arguments("distlock.locks.stock.colour", ConfigProblem.UNKNOWN_PROPERTY, "Correct the name"),
+                arguments(
+                        "distlock.locks.bücher.lease-time", LockProblem.INVALID_SECTION, "a to z, 0 to 9 and dashes"));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "distlock.locks.stok.lease-time, Did you mean 'stock'?",
-        "distlock.locks.stock.lease-tme, nearest name is distlock.locks.stock.lease-time",
-        "distlock.locks.stock.colour, is not a known property",
-        "distlock.locks.bücher.lease-time, 'names of locks have only a to z, 0 to 9 and dashes'"
-    })
-    void settingWithoutEffectIsToldOnce(String property, String advice, CapturedOutput output) {
+    @MethodSource("settingsWithoutEffect")
+    void settingWithoutEffectIsToldOnce(String property, Problem problem, String advice, CapturedOutput output) {
         runner.withPropertyValues(property + "=20s")
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).containsOnlyOnce(property).contains(advice);
+        assertThat(output).containsOnlyOnce(property).contains(problem.tag(), advice);
     }
 
     @Test

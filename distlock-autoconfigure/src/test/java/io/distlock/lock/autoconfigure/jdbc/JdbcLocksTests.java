@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.ConfigProblem;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -27,9 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
+import org.springframework.boot.sql.init.DatabaseInitializationSettings;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -40,7 +45,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @ExtendWith(OutputCaptureExtension.class)
 class JdbcLocksTests {
 
-    private static final String WARNING = "Locks share the connections of the application";
+    private static final String WARNING = LockProblem.SHARED_POOL.tag();
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
@@ -73,6 +78,28 @@ class JdbcLocksTests {
             }
             assertThat(output).doesNotContain(WARNING);
         });
+    }
+
+    @Test
+    void lockOfABeanThatAnInitializerWaitsForIsReported(CapturedOutput output) {
+        runner.withBean("early", EarlyLock.class)
+                .withBean(
+                        "migration",
+                        DataSourceScriptDatabaseInitializer.class,
+                        () -> new DataSourceScriptDatabaseInitializer(
+                                new DriverManagerDataSource(url), new DatabaseInitializationSettings()),
+                        definition -> definition.setDependsOn("early"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains(ConfigProblem.EARLY_TABLE_USE.tag(), "'migration'");
+    }
+
+    record EarlyLock(LockManager locks) implements InitializingBean {
+
+        @Override
+        public void afterPropertiesSet() {
+            locks.acquire(LockRequest.of("index")).close();
+        }
     }
 
     private static void lockWithConnection(DataSource pool, LockManager locks, int key) {

@@ -1,7 +1,9 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
@@ -186,6 +188,13 @@ class DistlockZooKeeperAutoConfigurationTests {
 
             assertThat(client.getState()).isEqualTo(CuratorFrameworkState.LATENT);
         });
+    }
+
+    @Test
+    void connectStringBesideAClientIsRejectedInStrictMode() {
+        two.withPropertyValues(SERVERS, "distlock.strict=true").run(context -> assertThatThrownBy(
+                        () -> context.getBean(LockEngines.class).engine(""))
+                .hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperNode;
 import io.distlock.devservers.ZooKeeperServer;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
@@ -100,7 +101,7 @@ class ZooKeeperLocksIT {
         connected().run(context -> {
             locks(context).acquire(JOB).close();
 
-            assertThat(output).containsOnlyOnce("Every client that reaches ZooKeeper");
+            assertThat(output).containsOnlyOnce(LockProblem.OPEN_ZOOKEEPER.tag());
         });
     }
 
@@ -109,7 +110,7 @@ class ZooKeeperLocksIT {
         connected().withPropertyValues("distlock.zookeeper.acl=open").run(context -> {
             locks(context).acquire(JOB).close();
 
-            assertThat(output).doesNotContain("Every client that reaches ZooKeeper");
+            assertThat(output).doesNotContain(LockProblem.OPEN_ZOOKEEPER.tag());
         });
     }
 
@@ -127,7 +128,7 @@ class ZooKeeperLocksIT {
                                     .isInstanceOf(KeeperException.NoAuthException.class);
                         }
                     }
-                    assertThat(output).doesNotContain("Every client that reaches ZooKeeper", "secret");
+                    assertThat(output).doesNotContain(LockProblem.OPEN_ZOOKEEPER.tag(), "secret");
                 });
         closed.run(context -> assertThatThrownBy(() -> locks(context).acquire(JOB))
                 .isInstanceOf(LockStoreException.class)

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
@@ -121,7 +122,7 @@ class SessionCacheCheckTests {
         assertThat(logOf(request.andThen(request)))
                 .singleElement()
                 .asString()
-                .contains("Lock 'stock'", "Locked.stock", Item.class.getName())
+                .contains(LockProblem.DATA_READ_BEFORE_LOCK.tag(), "Lock 'stock'", "Locked.stock", Item.class.getName())
                 .contains(
                         "open-in-view=false", "EntityManager.flush and then refresh or clear", "before the first read");
     }

@@ -1,10 +1,10 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.diagnostics.catalog.ConfigProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -19,8 +19,6 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
  */
 public final class DatabaseInitializers {
 
-    private static final Log logger = LogFactory.getLog(DatabaseInitializers.class);
-
     private DatabaseInitializers() {}
 
     /**
@@ -34,16 +32,16 @@ public final class DatabaseInitializers {
         if (names.stream().anyMatch(beans::isCurrentlyInCreation)) {
             return;
         }
-        try {
-            names.forEach(beans::getBean);
-        } catch (BeanCreationException e) {
-            if (!e.contains(BeanCurrentlyInCreationException.class)) {
-                throw e;
+        for (String name : names) {
+            try {
+                beans.getBean(name);
+            } catch (BeanCreationException e) {
+                if (!e.contains(BeanCurrentlyInCreationException.class)) {
+                    throw e;
+                }
+                ApplicationProblems.of(beans).report(ConfigProblem.EARLY_TABLE_USE, name);
+                return;
             }
-            logger.warn(
-                    ("distlock uses its tables before database initializer '%s' has run, because the initializer depends on a bean that"
-                                    + " is still being created. If it creates these tables, move the first lock or transaction to an ApplicationRunner.")
-                            .formatted(e.getBeanName()));
         }
     }
 

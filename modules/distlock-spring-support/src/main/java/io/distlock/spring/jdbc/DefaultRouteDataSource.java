@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.concurrent.Waits;
 import io.distlock.jdbc.DatabaseLocation;
 import java.sql.Connection;
@@ -59,10 +60,10 @@ public final class DefaultRouteDataSource extends AbstractDataSource implements 
 
     /** Creates a thread that inherits no {@link InheritableThreadLocal} values. */
     static Thread isolatedThread(Runnable task) {
-        Thread thread = new Thread(null, task, "distlock-default-route", 0, false);
-        thread.setContextClassLoader(ClassUtils.getDefaultClassLoader());
-        thread.setDaemon(true);
-        return thread;
+        return DaemonThreads.named("distlock-default-route")
+                .withoutThreadLocals()
+                .withClassLoader(ClassUtils.getDefaultClassLoader())
+                .newThread(task);
     }
 
     @Override

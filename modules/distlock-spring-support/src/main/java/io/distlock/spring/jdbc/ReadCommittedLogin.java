@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -28,7 +29,7 @@ final class ReadCommittedLogin extends DelegatingDataSource {
 
     private static Connection configure(Connection connection) throws SQLException {
         try {
-            if (!connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            if (!DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             }
             return connection;

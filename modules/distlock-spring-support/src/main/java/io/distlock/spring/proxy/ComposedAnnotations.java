@@ -1,5 +1,6 @@
 package io.distlock.spring.proxy;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -67,10 +68,8 @@ public final class ComposedAnnotations<A extends Annotation> {
         for (Conflict<A> conflict : conflicts(element)) {
             List<String> lost = lostAttributes(used, conflict.ignored());
             if (!lost.isEmpty()) {
-                findings.warn(
-                        element,
-                        conflict.describe() + " with its " + String.join(", ", lost),
-                        "Keep one annotation, and set all attributes there.");
+                findings.report(
+                        AnnotationProblem.ATTRIBUTES_IGNORED, element, conflict.describe(), String.join(", ", lost));
             }
         }
         for (MergedAnnotation<?> composed = used.getMetaSource();
@@ -78,14 +77,12 @@ public final class ComposedAnnotations<A extends Annotation> {
                 composed = composed.getMetaSource()) {
             List<String> lost = lostAttributes(used, composed);
             if (!lost.isEmpty()) {
-                findings.warn(
+                findings.report(
+                        AnnotationProblem.MISSING_ALIAS,
                         element,
-                        "ignores %s of @%s"
-                                .formatted(
-                                        String.join(", ", lost),
-                                        composed.getType().getSimpleName()),
-                        "Declare the attribute with @AliasFor(annotation = %s.class)."
-                                .formatted(annotation.getSimpleName()));
+                        String.join(", ", lost),
+                        composed.getType().getSimpleName(),
+                        annotation.getSimpleName());
             }
         }
     }
@@ -94,10 +91,7 @@ public final class ComposedAnnotations<A extends Annotation> {
     public void checkConstructors(Class<?> type) {
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             if (MergedAnnotations.from(constructor).isPresent(annotation)) {
-                findings.report(
-                        constructor,
-                        "has no effect, because a proxy cannot intercept a constructor",
-                        "Move the work to an annotated method, and call it from an ApplicationRunner.");
+                findings.report(AnnotationProblem.ON_CONSTRUCTOR, constructor);
             }
         }
     }

@@ -1,53 +1,39 @@
 package io.distlock.spring.proxy;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Action;
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.Problems;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import java.util.stream.Stream;
 
-/** Reports the problems of one annotation type, with at most one warning per annotated element. Thread-safe. */
+/** Reports the problems of one annotation type. One mistake often has several, so an element warns only of its first. Thread-safe. */
 public final class Findings {
 
-    private static final Log logger = LogFactory.getLog(Findings.class);
-
     private final Class<? extends Annotation> annotation;
-    private final StrictMode strict;
-    private final Set<AnnotatedElement> reported = ConcurrentHashMap.newKeySet();
+    private final Problems problems;
+    private final Map<AnnotatedElement, Problem> firstWarnings = new ConcurrentHashMap<>();
 
-    public Findings(Class<? extends Annotation> annotation, StrictMode strict) {
+    public Findings(Class<? extends Annotation> annotation, Problems problems) {
         this.annotation = annotation;
-        this.strict = strict;
+        this.problems = problems;
     }
 
-    /**
-     * Reports what is certainly wrong: logs a warning, or throws in strict mode.
-     *
-     * @param problem continues the sentence "&#64;Annotation on element"
-     */
-    public void report(AnnotatedElement element, String problem, String remedy) {
-        if (strict.isEnabled()) {
-            strict.report(logger, sentence(element, problem), remedy);
-        } else {
-            warn(element, problem, remedy);
+    /** Reports a problem whose first argument is "&#64;Annotation on element". */
+    public void report(Problem problem, AnnotatedElement element, Object... arguments) {
+        if (problems.actionOf(problem) == Action.WARN
+                && !firstWarnings.computeIfAbsent(element, any -> problem).equals(problem)) {
+            return;
         }
-    }
-
-    /** Logs a warning, also in strict mode, because a correct program can have the same structure. */
-    public void warn(AnnotatedElement element, String problem, String remedy) {
-        if (reported.add(element)) {
-            logger.warn(sentence(element, problem) + " " + remedy);
-        }
-    }
-
-    private String sentence(AnnotatedElement element, String problem) {
-        return "@%s on %s %s.".formatted(annotation.getSimpleName(), describe(element), problem);
+        String subject = "@%s on %s".formatted(annotation.getSimpleName(), describe(element));
+        problems.report(
+                problem, Stream.concat(Stream.of(subject), Stream.of(arguments)).toArray());
     }
 
     static String describe(AnnotatedElement element) {

@@ -1,8 +1,9 @@
 package io.distlock.spring.proxy;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.LaterBeans;
-import io.distlock.spring.settings.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -49,10 +50,10 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
 
     private record Bean(String name, Class<?> type) {}
 
-    public ProxyBypassCheck(ProxiedAnnotation annotation, ConfigurableListableBeanFactory beans, StrictMode strict) {
+    public ProxyBypassCheck(ProxiedAnnotation annotation, ConfigurableListableBeanFactory beans, Problems problems) {
         this.annotation = annotation;
         this.beans = beans;
-        this.findings = new Findings(annotation.type(), strict);
+        this.findings = new Findings(annotation.type(), problems);
     }
 
     /** After the proxies are created. */
@@ -160,13 +161,11 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
             Method method = callback.method();
             if (AnnotatedElementUtils.hasAnnotation(method, annotation.type())
                     && annotation.isLost(type, method, null)) {
-                String problem =
-                        "has no effect when it is called as %s, which bypasses the proxy".formatted(callback.role());
-                if (callback.declared()) {
-                    findings.report(method, problem, callback.remedy());
-                } else {
-                    findings.warn(method, problem, callback.remedy());
-                }
+                findings.report(
+                        callback.declared() ? AnnotationProblem.ON_CALLBACK : AnnotationProblem.ON_INFERRED_CALLBACK,
+                        method,
+                        callback.role(),
+                        callback.remedy());
             }
         }
     }
@@ -194,17 +193,11 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         boolean neverProxied = bean.type().isInstance(singleton) && !AopUtils.isAopProxy(singleton);
         for (Method method : annotatedMethods(bean.type())) {
             if (neverProxied) {
-                findings.report(
-                        method,
-                        "has no effect, because Spring creates no proxy for bean '%s'".formatted(bean.name()),
-                        "Move the method to a bean that is neither advice nor infrastructure.");
+                findings.report(AnnotationProblem.NO_PROXY, method, bean.name());
             } else {
                 Listeners.registration(method, beans)
-                        .ifPresent(listener -> findings.report(
-                                method,
-                                "has no effect when it is called for @%s: bean '%s' is part of a circular reference, so Spring registered it without its proxy"
-                                        .formatted(listener, bean.name()),
-                                "Add @Lazy where the bean is injected, or remove the cycle."));
+                        .ifPresent(listener ->
+                                findings.report(AnnotationProblem.CIRCULAR_LISTENER, method, listener, bean.name()));
             }
         }
     }
@@ -214,10 +207,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         for (Method method : annotatedMethods(type)) {
             MergedAnnotations present = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
             if (TCC_PHASES.stream().anyMatch(present::isPresent)) {
-                findings.report(
-                        method,
-                        "has no effect when it is called to confirm or cancel a branch, which bypasses a JDK proxy",
-                        "Set spring.aop.proxy-target-class to true.");
+                findings.report(AnnotationProblem.JDK_PROXY, method);
             }
         }
     }
@@ -226,11 +216,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         for (Method method : annotatedMethods(type)) {
             if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
                     && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
-                findings.report(
-                        method,
-                        "has no effect, because the proxy of %s cannot override a package-private method of another package"
-                                .formatted(type.getName()),
-                        "Make the method public or protected.");
+                findings.report(AnnotationProblem.PACKAGE_PRIVATE, method, type.getName());
             }
         }
     }
@@ -238,11 +224,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
     /** Only warns, because tests register mocks in this way. */
     private void checkRegisteredSingleton(String name, Class<?> type) {
         for (Method method : annotatedMethods(type)) {
-            findings.warn(
-                    method,
-                    "has no effect, because bean '%s' was registered as a finished object and has no proxy"
-                            .formatted(name),
-                    "Replace registerSingleton with registerBean or a @Bean method.");
+            findings.report(AnnotationProblem.REGISTERED_SINGLETON, method, name);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.spring.proxy;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -46,11 +47,8 @@ final class SelfInvocationCheck {
                 }
             }
         }
-        callers.forEach((method, names) -> findings.warn(
-                method,
-                "has no effect when it is called from %s, because self-invocation bypasses the proxy"
-                        .formatted(String.join(", ", names)),
-                "Move the method to another bean, or call it through a @Lazy reference to this bean."));
+        callers.forEach((method, names) ->
+                findings.report(AnnotationProblem.SELF_INVOCATION, method, String.join(", ", names)));
     }
 
     private List<Executable> entryPoints() {

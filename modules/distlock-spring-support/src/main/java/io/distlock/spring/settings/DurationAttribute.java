@@ -1,11 +1,11 @@
 package io.distlock.spring.settings;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An attribute of an annotation that is a duration.
@@ -13,9 +13,7 @@ import org.slf4j.LoggerFactory;
  * @param place annotation and method, for messages
  * @param rule refuses what is out of range with an {@link IllegalArgumentException}
  */
-public record DurationAttribute(String name, String place, Function<Duration, ?> rule) {
-
-    private static final Logger log = LoggerFactory.getLogger(DurationAttribute.class);
+public record DurationAttribute(String name, String place, Function<Duration, ?> rule, Problems problems) {
 
     /**
      * Reads the text as {@link DurationText} does, and warns of a number without a unit.
@@ -38,7 +36,7 @@ public record DurationAttribute(String name, String place, Function<Duration, ?>
                     typed + ": " + DurationText.readable(String.valueOf(e.getMessage())),
                     missingUnit.map(advice -> advice + ".").orElse("Change the annotation."));
         }
-        missingUnit.ifPresent(advice -> log.warn("{}: {}", place, advice));
+        missingUnit.ifPresent(advice -> problems.report(AnnotationProblem.DURATION_WITHOUT_UNIT, place, advice));
         return duration;
     }
 }

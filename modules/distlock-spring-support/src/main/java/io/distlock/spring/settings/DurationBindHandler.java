@@ -1,5 +1,8 @@
 package io.distlock.spring.settings;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.Rejection;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.spring.ConfigurationException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -10,8 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -27,13 +28,15 @@ import org.springframework.core.NestedExceptionUtils;
  */
 final class DurationBindHandler extends AbstractBindHandler {
 
-    private static final Logger log = LoggerFactory.getLogger(DurationBindHandler.class);
     private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("distlock");
 
     private final Map<ConfigurationPropertyName, Typed> durations = new LinkedHashMap<>();
 
-    DurationBindHandler(BindHandler parent) {
+    private final Problems problems;
+
+    DurationBindHandler(BindHandler parent, Problems problems) {
         super(parent);
+        this.problems = problems;
     }
 
     @Override
@@ -48,7 +51,7 @@ final class DurationBindHandler extends AbstractBindHandler {
     @Override
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
-        if (isOurDuration(name, target)) {
+        if (isOurDuration(name, target) && Rejection.problemOf(error).isEmpty()) {
             return parse(name, text(name, context));
         }
         if (isOurs(name)) {
@@ -71,7 +74,7 @@ final class DurationBindHandler extends AbstractBindHandler {
 
     private void note(Typed duration) {
         if (durations.put(duration.name(), duration) == null) {
-            duration.missingUnit().ifPresent(log::warn);
+            duration.missingUnit().ifPresent(text -> problems.report(ConfigProblem.DURATION_WITHOUT_UNIT, text));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.spring.settings;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -9,10 +10,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @Configuration(proxyBeanMethods = false)
 public class DurationBindingConfiguration {
 
-    /** Takes nothing, as it exists before the first properties are bound. */
+    /** Takes no bean, as it exists before the first properties are bound. */
     @Bean
-    static ConfigurationPropertiesBindHandlerAdvisor distlockDurationBinding() {
-        return parent -> new YamlValueBindHandler(new DurationBindHandler(new SectionBindHandler(parent)));
+    static ConfigurationPropertiesBindHandlerAdvisor distlockDurationBinding(BeanFactory beans) {
+        return parent -> new YamlValueBindHandler(
+                new DurationBindHandler(new SectionBindHandler(parent), ApplicationProblems.of(beans)));
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.distlock.spring.settings;
 
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,18 +57,14 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             return;
         }
         known.addAll(documented);
-        String problems = candidates.stream()
+        String unknown = candidates.stream()
                 .filter(entry -> !entry.isIn(known) && entry.isMeantFor(known))
                 .filter(entry -> !entry.isEmpty() && !isReferenced(entry))
                 .map(entry -> entry.describe(known))
                 .distinct()
                 .collect(Collectors.joining(" "));
-        if (!problems.isEmpty()) {
-            StrictMode.of(environment)
-                    .report(
-                            logger,
-                            problems,
-                            "Correct the name, add the starter that defines it, or move your own properties to another prefix.");
+        if (!unknown.isEmpty()) {
+            ApplicationProblems.of(beans).report(ConfigProblem.UNKNOWN_PROPERTY, unknown);
         }
     }
 
@@ -89,7 +86,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
         boolean isIn(List<KnownProperty> known) {
             List<String> elements = elements();
-            return name.equals(StrictMode.PROPERTY)
+            return name.equals(ApplicationProblems.STRICT)
                     || known.stream()
                             .anyMatch(property ->
                                     isVariable() ? property.matchesVariable(name) : property.matches(elements));
@@ -123,10 +120,18 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             List<String> names = known.stream()
                     .map(property -> property.withKeysOf(elements))
                     .toList();
+            // A name under a wrong section usually keeps its last element.
+            String last = NearestName.uniform("." + elements.get(elements.size() - 1));
+            List<String> sameEnding = names.stream()
+                    .filter(other -> NearestName.uniform(other).endsWith(last))
+                    .toList();
+            String typed = String.join(".", elements);
             return "%s is not a known property and has no effect; the nearest name is %s."
                     .formatted(
                             name,
-                            NearestName.closest(String.join(".", elements), names)
+                            NearestName.of(typed, names)
+                                    .or(() -> NearestName.closest(typed, sameEnding))
+                                    .or(() -> NearestName.closest(typed, names))
                                     .orElseThrow());
         }
 

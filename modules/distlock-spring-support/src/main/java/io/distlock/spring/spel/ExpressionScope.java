@@ -1,5 +1,6 @@
 package io.distlock.spring.spel;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -13,6 +14,7 @@ public record ExpressionScope(
         Method method,
         MethodParameters parameters,
         ExpressionVariables variables,
+        Problems problems,
         Errors errors) {
 
     /** Creates the exception for an invalid expression. */
@@ -26,12 +28,15 @@ public record ExpressionScope(
             Class<? extends Annotation> annotation,
             Method method,
             MethodParameters parameters,
-            ExpressionVariables variables) {
-        return new ExpressionScope(annotation, method, parameters, variables, (source, problem, action, cause) -> {
-            RuntimeException error = new ConfigurationException(describe(annotation, source) + ": " + problem, action);
-            error.initCause(cause);
-            return error;
-        });
+            ExpressionVariables variables,
+            Problems problems) {
+        return new ExpressionScope(
+                annotation, method, parameters, variables, problems, (source, problem, action, cause) -> {
+                    RuntimeException error =
+                            new ConfigurationException(describe(annotation, source) + ": " + problem, action);
+                    error.initCause(cause);
+                    return error;
+                });
     }
 
     public RuntimeException invalid(String problem, String action) {

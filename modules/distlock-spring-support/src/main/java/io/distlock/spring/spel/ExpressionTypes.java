@@ -1,5 +1,6 @@
 package io.distlock.spring.spel;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.settings.NearestName;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -12,8 +13,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
@@ -27,7 +26,6 @@ import org.springframework.expression.spel.support.ReflectivePropertyAccessor;
  */
 public record ExpressionTypes(ExpressionScope scope, String attribute, String text) {
 
-    private static final Logger log = LoggerFactory.getLogger(ExpressionTypes.class);
     private static final Properties PROPERTIES = new Properties();
 
     public Method method() {
@@ -99,7 +97,7 @@ public record ExpressionTypes(ExpressionScope scope, String attribute, String te
         if (Modifier.isFinal(type.getModifiers())) {
             throw scope.invalid(problem, advice);
         }
-        log.warn("{}: {}, so it fails unless a subclass does. {}", scope, problem, advice);
+        scope.problems().report(AnnotationProblem.UNKNOWN_EXPRESSION_PROPERTY, scope, problem, advice);
     }
 
     /** What a type variable stands for may differ from bean to bean. */

@@ -2,6 +2,7 @@ package io.distlock.spring.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.spring.ConfigurationException;
 import java.time.Duration;
 import java.util.Map;
@@ -62,7 +63,7 @@ class DurationBindingTests {
         runner.withPropertyValues("shop.patience=30 s")
                 .run(context -> assertThat(context).hasFailed());
 
-        assertThat(output).doesNotContain("has no unit");
+        assertThat(output).doesNotContain(ConfigProblem.DURATION_WITHOUT_UNIT.tag());
     }
 
     @Test
@@ -72,8 +73,8 @@ class DurationBindingTests {
                         assertThat(context.getBean(Ours.class).leaseTime()).isEqualTo(Duration.ofMillis(500)));
 
         assertThat(output)
-                .containsOnlyOnce("distlock.test.lease-time=500 has no unit, so it is milliseconds:"
-                        + " write 500ms if that is meant, or 500s for seconds");
+                .containsOnlyOnce(ConfigProblem.DURATION_WITHOUT_UNIT.tag())
+                .contains("distlock.test.lease-time=500", "write 500ms if that is meant, or 500s for seconds");
     }
 
     @ParameterizedTest
@@ -82,7 +83,7 @@ class DurationBindingTests {
         runner.withPropertyValues("distlock.test.locks.stock.wait-time=" + text)
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).doesNotContain("has no unit");
+        assertThat(output).doesNotContain(ConfigProblem.DURATION_WITHOUT_UNIT.tag());
     }
 
     @ParameterizedTest

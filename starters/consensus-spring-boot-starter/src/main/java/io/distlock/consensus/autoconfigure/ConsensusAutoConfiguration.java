@@ -5,6 +5,7 @@ import io.distlock.consensus.engine.PaxosCluster;
 import io.distlock.consensus.engine.PaxosListener;
 import io.distlock.consensus.engine.PaxosRuntime;
 import io.distlock.spring.settings.ConditionalOnSwitch;
+import io.distlock.spring.settings.DiagnosticsConfiguration;
 import io.distlock.spring.settings.DurationBindingConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -23,7 +24,7 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration
 @ConditionalOnSwitch(value = "distlock.consensus.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConsensusProperties.class)
-@Import(DurationBindingConfiguration.class)
+@Import({DurationBindingConfiguration.class, DiagnosticsConfiguration.class})
 public final class ConsensusAutoConfiguration {
 
     @Bean

@@ -2,10 +2,13 @@ package io.distlock.neighbours.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
 import com.mysql.cj.jdbc.JdbcConnection;
+import io.distlock.diagnostics.catalog.JoinedProblem;
+import io.distlock.spring.ConfigurationException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -101,7 +104,7 @@ class DifferentialIT {
             }));
 
             assertThat(output.getAll().lines())
-                    .filteredOn(line -> line.contains("the application ended the database transaction earlier"))
+                    .filteredOn(line -> line.contains(JoinedProblem.COMMITTED_EARLY.tag()))
                     .hasSize(2);
         }
 
@@ -168,7 +171,9 @@ class DifferentialIT {
                 try {
                     Work.routed(Stacks.SECOND, () -> w.jdbc().execute("TRUNCATE TABLE note"));
                 } catch (UncategorizedSQLException e) {
-                    assertThat(e).hasMessageContaining("Run it with REQUIRES_NEW");
+                    assertThat(e)
+                            .hasMessageContainingAll(
+                                    JoinedProblem.STATEMENT_REJECTED.tag(), "Run it with REQUIRES_NEW");
                 }
                 Work.routed(Stacks.SECOND, () -> w.insert("a"));
                 w.decline();
@@ -229,13 +234,13 @@ class DifferentialIT {
         void transactionOfTheRouterIsRejected() {
             Outcome outcome = joined.run(w -> w.bean(Services.class).distributed(() -> {
                 String xid = LocalTxUtil.startTransaction();
-                w.attempt(() -> w.insert("a"));
+                assertThatThrownBy(() -> w.insert("a"))
+                        .isInstanceOf(ConfigurationException.class)
+                        .hasMessageContaining(JoinedProblem.DS_TRANSACTIONAL.tag());
                 assertThatCode(() -> LocalTxUtil.rollback(xid)).doesNotThrowAnyException();
             }));
 
-            assertThat(outcome)
-                    .isEqualTo(new Outcome(
-                            List.of(), List.of("ConfigurationException", "UnexpectedRollbackException"), List.of()));
+            assertThat(outcome).isEqualTo(new Outcome(List.of(), List.of("UnexpectedRollbackException"), List.of()));
         }
 
         /** The first database has the log, so only the second one prepares its branches. */

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.advice;
 
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.BooleanProperty;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.ServiceList;
@@ -19,16 +19,19 @@ import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
+import java.util.List;
 import java.util.Set;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -55,14 +58,24 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             DistributedTransactionProperties properties,
             ObjectProvider<TransactionExecutionListener> listeners,
             ObjectProvider<ConnectionMode> mode,
-            Environment environment) {
+            ConfigurableListableBeanFactory beans) {
         HibernateSessions.checkInternals(HibernateSessions.class.getName());
         HibernateSessions.checkInternals(LocalMode.class.getPackageName() + ".LocalEntities");
         HibernateSessions.checkInternals("io.distlock.txn.autoconfigure.cache.HibernateCache");
         DistributedTransactionManager manager = new DistributedTransactionManager(
-                engines, properties.timeout(), ServiceList.atomicity(environment), mode.getIfAvailable(LocalMode::new));
+                engines, properties.timeout(), ApplicationProblems.of(beans), mode.getIfAvailable(LocalMode::new));
         listeners.orderedStream().forEach(manager::addListener);
+        List<String> otherLocks = OtherLockLibraries.usedIn(beans);
+        if (!otherLocks.isEmpty()) {
+            manager.addListener(new OtherLockCheck(otherLocks));
+        }
         return new SpringTransactionCoordinator(engines, manager);
+    }
+
+    @Bean
+    NothingToCoordinateCheck nothingToCoordinateCheck(
+            ApplicationContext context, TransactionEngines engines, DistributedTransactionValidator validator) {
+        return new NothingToCoordinateCheck(context, engines, validator);
     }
 
     /** Exists before most other beans, so it takes nothing but the environment, and looks up the rest when it is needed. */
@@ -85,16 +98,16 @@ public final class DistributedTransactionAdviceAutoConfiguration {
     static DistributedTransactionValidator distributedTransactionValidator(
             ObjectProvider<DistributedTransactionAdvisor> advisor,
             ObjectProvider<TransactionEngines> engines,
-            Environment environment) {
+            BeanFactory beans) {
         return new DistributedTransactionValidator(
-                advisor::getObject, log -> engines.getObject().announce(log), StrictMode.of(environment));
+                advisor::getObject, log -> engines.getObject().announce(log), ApplicationProblems.of(beans));
     }
 
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static EarlyTransactionBeanCheck earlyTransactionBeanCheck(Environment environment) {
-        return new EarlyTransactionBeanCheck(StrictMode.of(environment));
+    static EarlyTransactionBeanCheck earlyTransactionBeanCheck(BeanFactory beans) {
+        return new EarlyTransactionBeanCheck(ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -111,7 +124,8 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             Environment environment,
             PoolLimits limits,
             ObjectProvider<DecisionCarrier> carriers,
-            ObjectProvider<DistributedTransactionProperties> properties) {
+            ObjectProvider<DistributedTransactionProperties> properties,
+            BeanFactory beans) {
         boolean enabled =
                 BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true)
                         && !ServiceList.joinConnections(environment);
@@ -123,13 +137,14 @@ public final class DistributedTransactionAdviceAutoConfiguration {
                 SingletonSupplier.of(() -> carriers.orderedStream().toList()),
                 SingletonSupplier.of(
                         () -> new LockWaitLimit(properties.getObject().lockWait())),
-                limits);
+                limits,
+                ApplicationProblems.of(beans));
     }
 
     @Bean
     @ConditionalOnMissingBean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static KafkaManagerCheck kafkaManagerCheck(ListableBeanFactory beans, Environment environment) {
-        return new KafkaManagerCheck(beans, StrictMode.of(environment));
+    static KafkaManagerCheck kafkaManagerCheck(ListableBeanFactory beans) {
+        return new KafkaManagerCheck(beans, ApplicationProblems.of(beans));
     }
 }

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.cache;
 
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.spring.CallerContext;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.CacheCallback;
@@ -47,7 +47,6 @@ final class CacheChanges implements JoinedResource {
     private static final int FAILURES_MAX = 3;
 
     private final ThreadTransaction thread;
-    private final StrictMode warnings;
     private final List<Change> changes = new ArrayList<>();
     private final Map<Slot, Change> latest = new HashMap<>();
 
@@ -63,32 +62,31 @@ final class CacheChanges implements JoinedResource {
     /** Known once the transaction is ending. */
     private boolean hasWritten;
 
-    private CacheChanges(ThreadTransaction thread, StrictMode warnings) {
+    private CacheChanges(ThreadTransaction thread) {
         this.thread = thread;
-        this.warnings = warnings;
     }
 
     /** Returns null unless this thread's work is part of a distributed transaction. Costs one thread-local read if there is none. */
-    static @Nullable CacheChanges current(StrictMode warnings) {
-        return ofThread(warnings, ThreadTransaction::defersCommits);
+    static @Nullable CacheChanges current() {
+        return ofThread(ThreadTransaction::defersCommits);
     }
 
     /** As {@link #current}, and also in independent work that follows a write of the transaction. */
-    static @Nullable CacheChanges enclosing(StrictMode warnings) {
-        return ofThread(warnings, thread -> thread.defersCommits() || (thread.isBypassed() && thread.mayHaveWritten()));
+    static @Nullable CacheChanges enclosing() {
+        return ofThread(thread -> thread.defersCommits() || (thread.isBypassed() && thread.mayHaveWritten()));
     }
 
-    private static @Nullable CacheChanges ofThread(StrictMode warnings, Predicate<ThreadTransaction> applies) {
+    private static @Nullable CacheChanges ofThread(Predicate<ThreadTransaction> applies) {
         ThreadTransaction thread = ThreadTransaction.current().orElse(null);
         if (thread == null || !applies.test(thread)) {
             return null;
         }
-        CacheChanges current = of(thread, warnings);
+        CacheChanges current = of(thread);
         return current.isDelegating ? null : current;
     }
 
-    static CacheChanges of(ThreadTransaction thread, StrictMode warnings) {
-        return (CacheChanges) thread.joined(CacheChanges.class, () -> new CacheChanges(thread, warnings));
+    static CacheChanges of(ThreadTransaction thread) {
+        return (CacheChanges) thread.joined(CacheChanges.class, () -> new CacheChanges(thread));
     }
 
     ThreadTransaction thread() {
@@ -131,12 +129,7 @@ final class CacheChanges implements JoinedResource {
     /** Runs an eviction now, and again after the outcome. */
     void evict(Region region, Object key, Runnable eviction) {
         if (claimed.remove(new Slot(region, key))) {
-            warnings.report(
-                    logger,
-                    ("A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. The eviction is repeated after the"
-                                    + " outcome, and removes an entry that another request has added since.")
-                            .formatted(region.name()),
-                    "If the entry serves as a lock, use @DistributedLock.");
+            thread.problems().reportAtCommit(CacheProblem.ENTRY_AS_LOCK, region.name());
         }
         evictLater(region, key, ALL.equals(key) ? region.clear() : region.eviction(key));
         if (runOrIntercept(eviction)) {
@@ -147,12 +140,7 @@ final class CacheChanges implements JoinedResource {
 
     /** Such an eviction is not repeated, because it may belong to the independent work's own writes. */
     void evictedIndependently(Region region) {
-        warnings.report(
-                logger,
-                ("Independent work evicts from cache '%s' while its distributed transaction has uncommitted writes. If the eviction is"
-                                + " for those writes, another request can cache the old value again.")
-                        .formatted(region.name()),
-                "Evict in the method that writes, not in one with REQUIRES_NEW or NOT_SUPPORTED.");
+        thread.problems().reportAtCommit(CacheProblem.INDEPENDENT_EVICTION, region.name());
     }
 
     void evictLater(Region region, Object key, Runnable eviction) {
@@ -167,12 +155,7 @@ final class CacheChanges implements JoinedResource {
     void put(Region region, Object key, @Nullable Object value, boolean isFill, Runnable put) {
         if ((missed.remove(new Slot(region, key)) || isFill) && hides(region, key)) {
             if (!isFill) {
-                warnings.report(
-                        logger,
-                        ("A distributed transaction does not store a value in the transaction-aware cache '%s', because it has evicted"
-                                        + " and missed that entry before, so the value may be outdated.")
-                                .formatted(region.name()),
-                        "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first.");
+                thread.problems().reportAtCommit(CacheProblem.PUT_DISCARDED, region.name());
             }
             return;
         }
@@ -271,20 +254,10 @@ final class CacheChanges implements JoinedResource {
 
     private void warnOfPut(Region region) {
         if (!region.isReloadable().getAsBoolean()) {
-            warnings.report(
-                    logger,
-                    ("A distributed transaction puts a value into cache '%s', which no @Cacheable method uses. The entry is never evicted"
-                                    + " for a rollback, because it may be the only copy.")
-                            .formatted(region.name()),
-                    "If it mirrors database rows, load it with @Cacheable, or evict it instead of putting it.");
+            thread.problems().reportAtCommit(CacheProblem.PUT_STAYS, region.name());
             return;
         }
-        warnings.report(
-                logger,
-                ("A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache"
-                                + " can keep the older value.")
-                        .formatted(region.name()),
-                "For values that mirror database rows, use @CacheEvict instead of @CachePut.");
+        thread.problems().reportAtCommit(CacheProblem.PUT_BEFORE_OUTCOME, region.name());
     }
 
     /** The result of a lookup is cached at once or never, because other requests can change and evict its row before the outcome. */
@@ -311,11 +284,7 @@ final class CacheChanges implements JoinedResource {
         if (changes.size() < CHANGES_MAX) {
             return false;
         }
-        warnings.report(
-                logger,
-                "A distributed transaction changes more than %d cache entries. Further entries are not corrected when it ends; their caches are cleared instead, if they can be loaded again."
-                        .formatted(CHANGES_MAX),
-                "Split the transaction.");
+        thread.problems().reportAtCommit(CacheProblem.TOO_MANY_ENTRIES, CHANGES_MAX);
         return true;
     }
 
@@ -453,11 +422,7 @@ final class CacheChanges implements JoinedResource {
         @Override
         public void afterCompletion(int status) {
             if (status == STATUS_UNKNOWN && needsOutcome()) {
-                warnings.report(
-                        logger,
-                        "A distributed transaction has cached values, but this service cannot determine its outcome. They stay after a"
-                                + " rollback, and a transaction-aware cache does not store them.",
-                        "Use @CacheEvict, or create table distlock_txn_branch, in which a called service records the outcome.");
+                thread.problems().report(CacheProblem.UNKNOWN_OUTCOME);
             }
             if (!isDone) {
                 apply(status);

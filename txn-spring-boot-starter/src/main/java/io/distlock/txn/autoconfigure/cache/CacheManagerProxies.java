@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -10,8 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -36,16 +35,14 @@ import org.springframework.util.StringUtils;
  */
 final class CacheManagerProxies {
 
-    private static final Log logger = LogFactory.getLog(CacheManagerProxies.class);
-
     private final ReloadableCaches reloadable;
-    private final StrictMode warnings;
+    private final Problems problems;
     private final SpringObjenesis objenesis = new SpringObjenesis();
     private final Map<Class<?>, Class<?>> subclasses = new ConcurrentHashMap<>();
 
-    CacheManagerProxies(ReloadableCaches reloadable, StrictMode warnings) {
+    CacheManagerProxies(ReloadableCaches reloadable, Problems problems) {
         this.reloadable = reloadable;
-        this.warnings = warnings;
+        this.problems = problems;
     }
 
     Object proxy(CacheManager manager) {
@@ -81,16 +78,12 @@ final class CacheManagerProxies {
     }
 
     Object untracked(Object target, String reason) {
-        warnings.report(
-                logger,
-                "Programmatic use of %s does not follow the outcome of distributed transactions, because %s."
-                        .formatted(target.getClass().getName(), reason),
-                "Use cache annotations there, or evict in an after-completion callback.");
+        problems.report(CacheProblem.UNTRACKED_MANAGER, target.getClass().getName(), reason);
         return target;
     }
 
     private @Nullable Object getCache(MethodInvocation invocation) throws Throwable {
-        CacheChanges changes = CacheChanges.enclosing(warnings);
+        CacheChanges changes = CacheChanges.enclosing();
         if (changes == null) {
             return invocation.proceed();
         }
@@ -109,9 +102,7 @@ final class CacheManagerProxies {
                     objenesis.newInstance(subclasses.computeIfAbsent(cache.getClass(), CacheManagerProxies::subclass));
             copyFields(cache.getClass(), cache, proxy);
             proxy.setCallback(
-                    0,
-                    new Forwarding(
-                            new TrackedCache(cache, false, () -> reloadable.includes(cache, Set.of(name)), warnings)));
+                    0, new Forwarding(new TrackedCache(cache, false, () -> reloadable.includes(cache, Set.of(name)))));
             return proxy;
         } catch (RuntimeException | LinkageError e) {
             return untracked(cache, "it cannot be subclassed");

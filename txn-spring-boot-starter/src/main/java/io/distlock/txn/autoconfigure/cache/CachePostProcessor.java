@@ -1,13 +1,13 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CacheProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
@@ -21,12 +21,11 @@ import org.springframework.util.ReflectionUtils;
 /** Installs the tracking of caches. It has priority, because Spring creates the cache interceptor along with other post-processors. Thread-safe. */
 final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
 
-    private static final Log logger = LogFactory.getLog(CachePostProcessor.class);
     private static final boolean HAS_MYBATIS = ClassUtils.isPresent(
             "org.apache.ibatis.session.SqlSessionFactory", CachePostProcessor.class.getClassLoader());
 
     private final BeanFactory beans;
-    private final StrictMode warnings = new StrictMode(false);
+    private final Problems problems;
     private final ReloadableCaches reloadable;
     private final CacheManagerProxies managers;
 
@@ -35,8 +34,9 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
 
     CachePostProcessor(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
+        this.problems = ApplicationProblems.of(beans);
         this.reloadable = new ReloadableCaches(beans);
-        this.managers = new CacheManagerProxies(reloadable, warnings);
+        this.managers = new CacheManagerProxies(reloadable, problems);
     }
 
     @Override
@@ -50,12 +50,7 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
                 && Stream.of("org.springframework.", "org.springdoc.")
                         .noneMatch(bean.getClass().getName()::startsWith)
                 && hasCacheField(bean.getClass())) {
-            warnings.report(
-                    logger,
-                    ("Bean '%s' keeps a Cache in a field. If it uses that cache in a distributed transaction, its entries do not follow the"
-                                    + " outcome and can be outdated.")
-                            .formatted(name),
-                    "Call CacheManager.getCache for each use, or use the cache annotations.");
+            problems.report(CacheProblem.IN_FIELD, name);
         }
         return bean;
     }
@@ -77,10 +72,10 @@ final class CachePostProcessor implements SmartInstantiationAwareBeanPostProcess
                     : managers.proxy(manager);
         }
         if (bean.getClass() == CacheInterceptor.class && !isInjected) {
-            return new TrackingCacheInterceptor((CacheInterceptor) bean, beans, reloadable, warnings);
+            return new TrackingCacheInterceptor((CacheInterceptor) bean, beans, reloadable);
         }
         if (HAS_MYBATIS) {
-            MyBatisCaches.install(bean, warnings);
+            MyBatisCaches.install(bean, problems);
         }
         return bean;
     }

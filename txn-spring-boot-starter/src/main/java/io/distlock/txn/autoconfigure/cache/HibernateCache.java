@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -43,23 +42,21 @@ import org.springframework.util.ReflectionUtils;
 final class HibernateCache {
 
     private final CacheImplementor cache;
-    private final StrictMode warnings;
     private final Region queries;
     private final IdentityHashMap<Object, Entries> entries = new IdentityHashMap<>();
     private final Set<String> mappedTables = new HashSet<>();
     private boolean cachesQueries;
 
-    private HibernateCache(CacheImplementor cache, StrictMode warnings) {
+    private HibernateCache(CacheImplementor cache) {
         this.cache = cache;
-        this.warnings = warnings;
         this.queries = Region.whole("JPA queries", cache, cache::evictQueryRegions);
     }
 
     /** Returns empty for another provider, or if the strategies cannot be replaced. */
-    static Optional<HibernateCache> install(EntityManagerFactory factory, StrictMode warnings) {
+    static Optional<HibernateCache> install(EntityManagerFactory factory) {
         try {
             SessionFactoryImplementor sessions = factory.unwrap(SessionFactoryImplementor.class);
-            HibernateCache tracked = new HibernateCache(sessions.getCache(), warnings);
+            HibernateCache tracked = new HibernateCache(sessions.getCache());
             if (!sessions.getCache().getCacheRegionNames().isEmpty()) {
                 if (NativeDetector.inNativeImage()) {
                     return Optional.empty();
@@ -75,7 +72,7 @@ final class HibernateCache {
 
     void track(ThreadTransaction thread) {
         if (cachesQueries || !entries.isEmpty()) {
-            CacheChanges changes = CacheChanges.of(thread, warnings);
+            CacheChanges changes = CacheChanges.of(thread);
             changes.beforeEnding(() -> evictWhatSqlWrote(thread, changes));
         }
     }
@@ -146,7 +143,7 @@ final class HibernateCache {
 
     /** JTA does not tell a write from a read, so what it loads is stored, and evicted after a rollback. */
     private boolean mayStore(Region region, Object key, Predicate<String> tables) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes == null) {
             return true;
         }
@@ -159,7 +156,7 @@ final class HibernateCache {
 
     /** No cached query is used while the timestamp of one of its tables is in the future. Hibernate resets it at the local commit. */
     private @Nullable Object timestamp(TimestampsRegion target, MethodInvocation call) throws Throwable {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes != null
                 && changes.thread().work().runsLocalTransactions()
                 && call.getMethod().getName().equals("putIntoCache")) {
@@ -207,7 +204,7 @@ final class HibernateCache {
                 return mayStore(region, argument(call, 1), table -> !isConstant || tables.contains(table))
                         && Boolean.TRUE.equals(call.proceed());
             }
-            CacheChanges changes = CacheChanges.current(warnings);
+            CacheChanges changes = CacheChanges.current();
             if (changes == null || !changes.thread().work().runsLocalTransactions()) {
                 return call.proceed();
             }
@@ -220,7 +217,7 @@ final class HibernateCache {
                         return false;
                     }
                     if (!(target instanceof AbstractCachedDomainDataAccess)) { // Infinispan stores the state here
-                        SecondLevelCaches.warnOfUncommittedEntities(warnings);
+                        SecondLevelCaches.warnOfUncommittedEntities(changes.thread());
                     }
                 }
                 case "insert", "afterInsert" -> {

@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.cache;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.spring.LibraryInternals;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.lang.reflect.Proxy;
 import org.apache.commons.logging.Log;
@@ -30,14 +31,14 @@ final class MyBatisCaches implements Interceptor {
             "MyBatis second-level caches do not follow the outcome of distributed transactions.";
 
     private final Configuration configuration;
-    private final StrictMode warnings;
+    private final Problems problems;
 
-    private MyBatisCaches(Configuration configuration, StrictMode warnings) {
+    private MyBatisCaches(Configuration configuration, Problems problems) {
         this.configuration = configuration;
-        this.warnings = warnings;
+        this.problems = problems;
     }
 
-    static void install(Object bean, StrictMode warnings) {
+    static void install(Object bean, Problems problems) {
         Configuration configuration = bean instanceof SqlSessionFactory factory ? factory.getConfiguration() : null;
         if (configuration != null
                 && configuration.isCacheEnabled()
@@ -47,7 +48,7 @@ final class MyBatisCaches implements Interceptor {
                         .field(Plugin.class, "target")
                         .calledBy(MyBatisCaches.class.getName())
                         .checkOrWarn(logger, UNTRACKED)) {
-            configuration.addInterceptor(new MyBatisCaches(configuration, warnings));
+            configuration.addInterceptor(new MyBatisCaches(configuration, problems));
         }
     }
 
@@ -70,10 +71,7 @@ final class MyBatisCaches implements Interceptor {
         if (executor instanceof CachingExecutor caching) {
             new DirectFieldAccessor(caching).setPropertyValue("tcm", new SessionCaches());
         } else {
-            warnings.report(
-                    logger,
-                    UNTRACKED + " A plugin has replaced the executor.",
-                    "Use Plugin.wrap in that plugin, or do not cache data that distributed transactions change.");
+            problems.report(CacheProblem.MYBATIS_PLUGIN);
         }
         return target;
     }
@@ -83,12 +81,12 @@ final class MyBatisCaches implements Interceptor {
         return Region.whole(cache.getId(), cache, cache::clear);
     }
 
-    private final class SessionCaches extends TransactionalCacheManager {
+    private static final class SessionCaches extends TransactionalCacheManager {
 
         @Override
         public void clear(Cache cache) {
             super.clear(cache);
-            CacheChanges changes = CacheChanges.current(warnings);
+            CacheChanges changes = CacheChanges.current();
             if (changes != null && !isHidden(cache)) {
                 changes.evictLater(regionOf(cache), CacheChanges.ALL, cache::clear);
             }
@@ -103,7 +101,7 @@ final class MyBatisCaches implements Interceptor {
         public void putObject(Cache cache, CacheKey key, Object value) {
             if (!isHidden(cache)) {
                 super.putObject(cache, key, value);
-                CacheChanges changes = CacheChanges.current(warnings);
+                CacheChanges changes = CacheChanges.current();
                 if (changes != null) {
                     changes.filled(regionOf(cache), CacheChanges.ALL);
                 }
@@ -111,7 +109,7 @@ final class MyBatisCaches implements Interceptor {
         }
 
         private boolean isHidden(Cache cache) {
-            CacheChanges changes = CacheChanges.current(warnings);
+            CacheChanges changes = CacheChanges.current();
             return changes != null && changes.hides(regionOf(cache), CacheChanges.ALL);
         }
     }

@@ -1,12 +1,11 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.util.ClassUtils;
 
 /** Makes JPA second-level caches follow the outcome of distributed transactions. Thread-safe. */
@@ -15,7 +14,6 @@ public final class SecondLevelCaches {
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent("org.hibernate.Session", SecondLevelCaches.class.getClassLoader());
 
-    private final StrictMode warnings = new StrictMode(false);
     private final Map<EntityManagerFactory, Optional<HibernateCache>> tracked = new ConcurrentHashMap<>();
 
     /** To be called before the transaction uses the factory. */
@@ -24,11 +22,11 @@ public final class SecondLevelCaches {
             return;
         }
         Optional<HibernateCache> hibernate = tracked.computeIfAbsent(
-                factory, any -> HAS_HIBERNATE ? HibernateCache.install(factory, warnings) : Optional.empty());
+                factory, any -> HAS_HIBERNATE ? HibernateCache.install(factory) : Optional.empty());
         if (hibernate.isPresent()) {
             hibernate.get().track(thread);
         } else if (factory.getCache() != null) {
-            CacheChanges changes = CacheChanges.of(thread, warnings);
+            CacheChanges changes = CacheChanges.of(thread);
             changes.beforeEnding(() -> clearLater(factory, thread, changes));
         }
     }
@@ -40,15 +38,11 @@ public final class SecondLevelCaches {
             changes.filled(all, CacheChanges.ALL);
         } else if (thread.work().mayHaveWritten(table -> true, true)) {
             changes.evictLater(all, CacheChanges.ALL, all.clear());
-            warnOfUncommittedEntities(warnings);
+            warnOfUncommittedEntities(thread);
         }
     }
 
-    static void warnOfUncommittedEntities(StrictMode warnings) {
-        warnings.report(
-                LogFactory.getLog(SecondLevelCaches.class),
-                "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
-                        + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
-                "Do not cache data that distributed transactions change.");
+    static void warnOfUncommittedEntities(ThreadTransaction thread) {
+        thread.problems().reportAtCommit(CacheProblem.UNCOMMITTED_ENTITIES);
     }
 }

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -24,19 +23,17 @@ final class TrackedCache implements Cache {
     private final Cache target;
     private final boolean loads;
     private final boolean isLookup;
-    private final StrictMode warnings;
     private final Region region;
 
     /**
      * @param isLookup whether it serves {@code @Cacheable}
      * @param isDeclared whether such a method uses it
      */
-    TrackedCache(Cache target, boolean isLookup, BooleanSupplier isDeclared, StrictMode warnings) {
+    TrackedCache(Cache target, boolean isLookup, BooleanSupplier isDeclared) {
         Object storage = storageOf(target);
         this.loads = isLoading(storage.getClass()) || (HAS_JCACHE && OfJCache.readsThrough(storage));
         this.target = target;
         this.isLookup = isLookup;
-        this.warnings = warnings;
         this.region = new Region(
                 target.getName(),
                 storage,
@@ -104,7 +101,7 @@ final class TrackedCache implements Cache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes == null) {
             target.put(key, value);
         } else {
@@ -117,7 +114,7 @@ final class TrackedCache implements Cache {
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
         ValueWrapper pending = pending(key);
         ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes != null && present == null) {
             changes.claimed(region, key);
         }
@@ -149,10 +146,10 @@ final class TrackedCache implements Cache {
     }
 
     private void evictTwice(Object key, Runnable eviction) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes == null) {
             eviction.run();
-            CacheChanges enclosing = CacheChanges.enclosing(warnings);
+            CacheChanges enclosing = CacheChanges.enclosing();
             if (enclosing != null) {
                 enclosing.evictedIndependently(region);
             }
@@ -162,19 +159,19 @@ final class TrackedCache implements Cache {
     }
 
     private void filled(Object key) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes != null) {
             changes.filled(region, key);
         }
     }
 
     private boolean isHidden(Object key) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         return changes != null && changes.hides(region, key);
     }
 
     private @Nullable ValueWrapper pending(Object key) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         return changes == null ? null : changes.pending(region, key);
     }
 
@@ -215,7 +212,7 @@ final class TrackedCache implements Cache {
     }
 
     private void beforeRead(Object key) {
-        CacheChanges changes = CacheChanges.current(warnings);
+        CacheChanges changes = CacheChanges.current();
         if (changes != null) {
             changes.read(region, key);
             if (loads) {

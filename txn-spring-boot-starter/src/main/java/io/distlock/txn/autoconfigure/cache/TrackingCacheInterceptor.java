@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.cache;
 
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.io.Serial;
@@ -22,12 +21,9 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
     private static final long serialVersionUID = 1L;
 
     private final transient ReloadableCaches reloadable;
-    private final transient StrictMode warnings;
 
-    TrackingCacheInterceptor(
-            CacheInterceptor original, BeanFactory beans, ReloadableCaches reloadable, StrictMode warnings) {
+    TrackingCacheInterceptor(CacheInterceptor original, BeanFactory beans, ReloadableCaches reloadable) {
         this.reloadable = reloadable;
-        this.warnings = warnings;
         configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
         setCacheOperationSource(original.getCacheOperationSource());
         setBeanFactory(beans);
@@ -36,7 +32,7 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
     @Override
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-        CacheChanges changes = CacheChanges.enclosing(warnings);
+        CacheChanges changes = CacheChanges.enclosing();
         boolean isLookup = context.getOperation() instanceof CacheableOperation;
         try (Scope untracked = changes == null ? () -> {} : changes.delegate()) {
             Collection<? extends Cache> caches = super.getCaches(context, resolver);
@@ -50,8 +46,7 @@ final class TrackingCacheInterceptor extends CacheInterceptor {
                                     cache,
                                     isLookup,
                                     () -> reloadable.includes(
-                                            cache, context.getOperation().getCacheNames()),
-                                    warnings))
+                                            cache, context.getOperation().getCacheNames())))
                             .toList();
         }
     }

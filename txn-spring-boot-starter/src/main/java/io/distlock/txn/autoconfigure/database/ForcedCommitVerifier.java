@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
@@ -10,7 +12,6 @@ import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
-import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.CopiedLogException;
 import io.distlock.txn.spi.Decision;
@@ -33,7 +34,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Compares the commits that operators have forced on XA branches with the initiator's log, once that responds again. An initiator that
@@ -65,9 +65,8 @@ public final class ForcedCommitVerifier implements TransactionEngineCustomizer, 
         this.resources = resources;
         this.interval = interval;
         this.clock = clock;
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("distlock-txn-forced-commits-");
-        factory.setDaemon(true);
-        this.thread = new ScheduledThreadPoolExecutor(1, factory);
+
+        this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-txn-forced-commits-"));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,8 +9,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.transaction.CannotCreateTransactionException;
 
@@ -17,8 +17,6 @@ import org.springframework.transaction.CannotCreateTransactionException;
  * pool. Callers wait in the order in which they came, and hold no connection meanwhile. Thread-safe.
  */
 public final class JoinedWorkLimit {
-
-    private static final Logger log = LoggerFactory.getLogger(JoinedWorkLimit.class);
 
     /** As HikariCP, DBCP, Tomcat and Druid, UCP and C3P0, and H2 call it. */
     private static final List<String> SIZES =
@@ -42,9 +40,9 @@ public final class JoinedWorkLimit {
      * Participants work with connections of this pool, too. A caller may hold two then and wait for a third, as with a transaction of its own
      * inside. So fewer than half of the pool's size are let in, and somebody always gets what he waits for.
      */
-    void leaveRoomForParticipants() {
+    void leaveRoomForParticipants(Problems problems) {
         if (size() == 1) {
-            log.warn("The pool of {} has one connection: a participant cannot work in it alongside local work", pool);
+            problems.report(DatabaseProblem.SINGLE_CONNECTION, pool);
         }
         restrict((size() - 1) / 2);
     }
@@ -75,10 +73,8 @@ public final class JoinedWorkLimit {
         }
         try {
             if (!present.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new CannotCreateTransactionException(
-                        ("Too much local work in distributed transactions: none of it ended within %d ms, and the rest of the pool's %d"
-                                        + " connections is for participants and the log. Make the pool larger, or the work shorter")
-                                .formatted(patience.toMillis(), size()));
+                throw DatabaseProblem.POOL_EXHAUSTED.rejection(
+                        CannotCreateTransactionException::new, patience.toMillis(), size());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

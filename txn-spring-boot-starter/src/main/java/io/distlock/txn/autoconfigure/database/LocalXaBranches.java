@@ -18,7 +18,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.util.function.SingletonSupplier;
 
 /** The XA resources of this service, and their outcome markers. Thread-safe. */
@@ -79,9 +78,7 @@ public final class LocalXaBranches implements XaBranches {
             return known;
         }
         // This can wait for a connection, so it runs outside the map's lock.
-        boolean createsTable = initialization == SchemaInitialization.ALWAYS
-                || (initialization == SchemaInitialization.EMBEDDED
-                        && EmbeddedDatabaseConnection.isEmbedded(database.dataSource()));
+        boolean createsTable = TableSetup.isWanted(initialization, database.dataSource());
         return markers.computeIfAbsent(
                 database.participant(), key -> new OutcomeMarkers(key, database.branchConnections(), createsTable));
     }

@@ -1,14 +1,14 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.UnsupportedDatabaseException;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.apache.commons.logging.LogFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +21,6 @@ final class MySqlXa {
     private static final int CRASH_SAFE_SINCE = 30;
 
     private MySqlXa() {}
-
-    static boolean isOne(String product) {
-        return product.equals("MySQL") || product.equals("MariaDB");
-    }
 
     static void require(String bean, Connection connection) throws SQLException {
         requireVersion(bean, connection);
@@ -48,14 +44,10 @@ final class MySqlXa {
     }
 
     /** MariaDB's driver does not recognize XA COMMIT as a commit, so it replays a branch that may already have committed. */
-    static void reportReplay(String bean, Connection connection, StrictMode strict) throws SQLException {
+    static void reportReplay(String bean, Connection connection, Problems problems) throws SQLException {
         String url = connection.getMetaData().getURL();
         if (url != null && url.contains("transactionReplay=true")) {
-            strict.report(
-                    LogFactory.getLog(MySqlXa.class),
-                    "XA data source '%s' has transactionReplay=true: if the response to XA COMMIT is lost, the driver applies the work twice."
-                            .formatted(bean),
-                    "Remove transactionReplay from its URL or driver properties.");
+            problems.report(DatabaseProblem.TRANSACTION_REPLAY, bean);
         }
     }
 

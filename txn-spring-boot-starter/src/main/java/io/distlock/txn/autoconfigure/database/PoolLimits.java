@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -10,8 +11,8 @@ public final class PoolLimits {
     private final Map<DataSource, JoinedWorkLimit> limits = new ConcurrentHashMap<>();
 
     /** Records that participants borrow from this pool while the application's work holds connections of it. */
-    public void leaveRoomForParticipants(DataSource pool) {
-        of(pool).leaveRoomForParticipants();
+    public void leaveRoomForParticipants(DataSource pool, Problems problems) {
+        of(pool).leaveRoomForParticipants(problems);
     }
 
     /** Records that the decision log borrows from this pool. */

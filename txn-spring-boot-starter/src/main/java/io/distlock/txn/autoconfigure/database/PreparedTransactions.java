@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.SqlDialect;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.XaResources.XaResourceBean;
@@ -23,21 +24,21 @@ final class PreparedTransactions {
     private PreparedTransactions() {}
 
     /** Asks PostgreSQL, which cannot unless it is told to, and MySQL, of which some cannot. */
-    static void require(XaResourceBean resource, StrictMode strict, boolean acceptsCalls) throws Exception {
+    static void require(XaResourceBean resource, Problems problems, boolean acceptsCalls) throws Exception {
         try (XaSource.Session session = resource.source().open()) {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 require(resource.bean(), jdbc.connection(), acceptsCalls);
-                MySqlXa.reportReplay(resource.bean(), jdbc.connection(), strict);
+                MySqlXa.reportReplay(resource.bean(), jdbc.connection(), problems);
             }
         }
     }
 
     private static void require(String bean, Connection connection, boolean acceptsCalls) throws SQLException {
-        String product = connection.getMetaData().getDatabaseProductName();
-        if (MySqlXa.isOne(product)) {
+        DatabaseProduct product = DatabaseProduct.of(connection);
+        if (product == DatabaseProduct.MYSQL) {
             MySqlXa.require(bean, connection);
         }
-        if (!product.equals(POSTGRES)) {
+        if (product != DatabaseProduct.POSTGRESQL) {
             return;
         }
         SqlDialect.of(connection)

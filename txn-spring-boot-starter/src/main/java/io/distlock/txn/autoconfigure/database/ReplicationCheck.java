@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.tcc.LocalTransactionException;
@@ -18,11 +21,13 @@ public final class ReplicationCheck {
 
     private static final Log logger = LogFactory.getLog(ReplicationCheck.class);
 
+    private final Problems problems;
     private final String manager;
     private final DataSource dataSource;
     private final AtomicBoolean hasInspected = new AtomicBoolean();
 
-    public ReplicationCheck(String manager, DataSource dataSource) {
+    public ReplicationCheck(String manager, DataSource dataSource, Problems problems) {
+        this.problems = problems;
         this.manager = manager;
         this.dataSource = dataSource;
     }
@@ -42,11 +47,7 @@ public final class ReplicationCheck {
             if (!connection.isClosed()) {
                 SynchronousStandby.requireConfirmed(connection);
             } else if (!hasInspected.getAndSet(true) && hasStandby()) {
-                logger.warn(
-                        ("Transaction manager '%s' releases its connection during the commit, which hides a cancelled wait for the"
-                                        + " synchronous standby. A failover can then split a transaction."
-                                        + " Set hibernate.connection.handling_mode to DELAYED_ACQUISITION_AND_HOLD, which is Spring's default")
-                                .formatted(manager));
+                problems.report(DatabaseProblem.CONNECTION_RELEASED_EARLY, manager);
             }
         } catch (SQLException e) {
             throw new LocalTransactionException(String.valueOf(e.getMessage()), e);
@@ -55,7 +56,7 @@ public final class ReplicationCheck {
 
     private boolean hasStandby() {
         try (Connection connection = dataSource.getConnection()) {
-            if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+            if (!DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 return false;
             }
             try (Statement statement = DriverConnection.of(connection).createStatement();

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
@@ -12,11 +14,8 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an incoming call from waiting for an earlier call of its own transaction. That call is a separate prepared branch, which keeps its
@@ -26,8 +25,6 @@ public final class SiblingGuard implements JoinedResource {
 
     /** For work that may wait for earlier work of the same request, if {@code distlock.txn.lock-wait} has no value. */
     public static final Duration LOCK_WAIT = Duration.ofSeconds(3);
-
-    private static final Logger log = LoggerFactory.getLogger(SiblingGuard.class);
 
     private final IncomingCall call;
     private final XaParticipant resource;
@@ -41,14 +38,9 @@ public final class SiblingGuard implements JoinedResource {
     /**
      * Checks before the first connection of an incoming call. If there are siblings, it ensures that lock waits have a limit.
      *
-     * @param warned whether the resource has logged its warning about callers that do not describe their writes
      */
     public static void check(
-            ThreadTransaction current,
-            XaParticipant resource,
-            IntSupplier poolSize,
-            AtomicBoolean warned,
-            Supplier<LockWaits> lockWaits)
+            ThreadTransaction current, XaParticipant resource, IntSupplier poolSize, Supplier<LockWaits> lockWaits)
             throws SQLException {
         if (!(current.transaction() instanceof IncomingCall call)
                 || ThreadTransaction.isEnding(call)
@@ -65,12 +57,9 @@ public final class SiblingGuard implements JoinedResource {
         }
         lockWaits.get().limit(LOCK_WAIT);
         lockWaits.get().follows(siblings);
-        if (!call.knowsEarlierWrites() && warned.compareAndSet(false, true)) {
-            log.warn(
-                    "Transaction {} calls this service more than once. Each call is a separate XA branch in '{}': it does not see the writes of"
-                            + " the others and cannot change the same rows. Combine calls that depend on each other",
-                    call.id(),
-                    resource.name());
+        if (!call.knowsEarlierWrites()) {
+            current.problems()
+                    .reportAtCommit(CallProblem.REPEATED_BY_OLDER_RELEASE, new Detail(call.id()), resource.name());
         }
     }
 
@@ -84,10 +73,8 @@ public final class SiblingGuard implements JoinedResource {
                     "Cannot list the prepared branches of '%s'".formatted(resource.name()), e);
         }
         if (poolSize > 0 && found.connectionsHeld() >= poolSize) {
-            throw new SQLNonTransientConnectionException(
-                    ("Earlier calls of transaction %s hold all %d connections of '%s', because this database keeps a"
-                                    + " prepared branch on its connection. Combine the calls, or raise spring.datasource.hikari.maximum-pool-size")
-                            .formatted(call.id(), poolSize, resource.name()));
+            throw CallProblem.POOL_HELD_BY_EARLIER_CALLS.rejection(
+                    SQLNonTransientConnectionException::new, call.id(), poolSize, resource.name());
         }
         hasChecked = true;
         return found.branches();

@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.ConfigurationException;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -11,7 +12,6 @@ import io.distlock.txn.spi.DecisionLog;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.function.BiPredicate;
 import javax.transaction.xa.XAException;
-import org.apache.commons.logging.LogFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
@@ -29,7 +29,7 @@ public final class XaServerChecks implements SmartLifecycle {
     private final XaResources resources;
     private final TransactionEngines engines;
     private final BiPredicate<String, DecisionLog> carriesDecisions;
-    private final StrictMode strict;
+    private final Problems problems;
     private final boolean acceptsCalls;
 
     private boolean running;
@@ -40,12 +40,13 @@ public final class XaServerChecks implements SmartLifecycle {
             XaResources resources,
             TransactionEngines engines,
             BiPredicate<String, DecisionLog> carriesDecisions,
-            Environment environment) {
+            Environment environment,
+            Problems problems) {
         this.properties = properties;
         this.resources = resources;
         this.engines = engines;
         this.carriesDecisions = carriesDecisions;
-        this.strict = StrictMode.of(environment);
+        this.problems = problems;
         this.acceptsCalls = ServiceList.areReachable(environment);
     }
 
@@ -61,7 +62,7 @@ public final class XaServerChecks implements SmartLifecycle {
     private void check(XaResourceBean resource, DecisionLog decisions) {
         try {
             if (!carriesDecisions.test(resource.bean(), decisions)) {
-                PreparedTransactions.require(resource, strict, acceptsCalls);
+                PreparedTransactions.require(resource, problems, acceptsCalls);
             } else if (acceptsCalls) {
                 checkForIncomingCalls(resource);
             }
@@ -88,12 +89,9 @@ public final class XaServerChecks implements SmartLifecycle {
     /** Transactions that begin here need no prepare in the database of the log, but incoming calls do. */
     private void checkForIncomingCalls(XaResourceBean resource) throws Exception {
         try {
-            PreparedTransactions.require(resource, strict, acceptsCalls);
+            PreparedTransactions.require(resource, problems, acceptsCalls);
         } catch (TransactionConfigurationException e) {
-            strict.report(
-                    LogFactory.getLog(XaServerChecks.class),
-                    "Calls from other services' transactions will fail: %s.".formatted(e.getMessage()),
-                    e.action());
+            problems.report(DatabaseProblem.CANNOT_PREPARE, String.valueOf(e.getMessage()), e.action());
         }
     }
 

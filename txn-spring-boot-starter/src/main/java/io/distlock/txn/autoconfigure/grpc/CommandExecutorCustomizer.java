@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.grpc;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
@@ -11,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.grpc.server.ServerBuilderCustomizer;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -30,9 +30,8 @@ final class CommandExecutorCustomizer<T extends ServerBuilder<T>> implements Ser
 
     CommandExecutorCustomizer(BeanFactory beans) {
         this.beans = beans;
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("distlock-txn-grpc-");
-        factory.setDaemon(true);
-        this.threads = Executors.newCachedThreadPool(factory);
+
+        this.threads = Executors.newCachedThreadPool(DaemonThreads.numbered("distlock-txn-grpc-"));
     }
 
     @Override

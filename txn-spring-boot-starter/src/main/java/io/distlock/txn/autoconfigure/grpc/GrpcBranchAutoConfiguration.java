@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.grpc;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.spring.ReloadingSslBundle;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.PlainTextWarning;
@@ -13,8 +15,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.stub.ClientCalls;
 import java.util.Map;
 import java.util.Set;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.BeanFactory;
@@ -41,8 +41,6 @@ import org.springframework.grpc.server.ServerBuilderCustomizer;
 @ConditionalOnBean(BranchCaller.class)
 public final class GrpcBranchAutoConfiguration {
 
-    private static final Log logger = LogFactory.getLog(GrpcBranchAutoConfiguration.class);
-
     @Bean
     <T extends ManagedChannelBuilder<T>> GrpcChannelBuilderCustomizer<T> grpcBranchChannelCustomizer(
             ServiceBranches branches) {
@@ -54,7 +52,8 @@ public final class GrpcBranchAutoConfiguration {
             ObjectProvider<GrpcChannelFactory> channels,
             PlainTextWarning warning,
             ObjectProvider<SslBundles> bundles,
-            Environment environment) {
+            Environment environment,
+            BeanFactory beans) {
         Set<String> names = Binder.get(environment)
                 .bind("spring.grpc.client.channel", Bindable.mapOf(String.class, Object.class))
                 .orElseGet(Map::of)
@@ -71,11 +70,8 @@ public final class GrpcBranchAutoConfiguration {
             ReloadingSslBundle.find(bundles.getIfUnique(), bundle)
                     .ifPresent(found -> found.onUpdate(updated -> {
                         sender.replaceChannel(name);
-                        logger.warn(
-                                ("SSL bundle '%s' was updated. Phase-two commands use it, but the application's existing gRPC channels"
-                                                + " to '%s' keep the former certificates. Create those channels again, or restart the application before"
-                                                + " the certificates expire.")
-                                        .formatted(bundle, name));
+                        ApplicationProblems.of(beans)
+                                .report(CallProblem.GRPC_CERTIFICATES, String.valueOf(bundle), name);
                     }));
         }
         return sender;

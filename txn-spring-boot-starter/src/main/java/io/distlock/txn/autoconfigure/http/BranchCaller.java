@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionCoordinator.Scope;
@@ -11,8 +11,9 @@ import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.OutgoingCalls;
 import io.distlock.txn.remote.RemoteCallException;
@@ -26,14 +27,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a branch for each call to a configured service within a transaction. Thread-safe. */
 public final class BranchCaller {
-
-    private static final Log logger = LogFactory.getLog(BranchCaller.class);
 
     private final HttpTargets targets;
     private final TargetInstances instances;
@@ -45,7 +42,7 @@ public final class BranchCaller {
     private final PropagationPolicy policy;
     private final DependentCalls dependentCalls;
     private final LongSupplier nanoTime;
-    private final StrictMode warnings = new StrictMode(false);
+
     private final ThreadLocal<@Nullable Transaction> carried = new ThreadLocal<>();
 
     BranchCaller(
@@ -180,10 +177,7 @@ public final class BranchCaller {
             policy.uncoveredClient(transaction, target.name(), client.get());
         }
         if (target.requiresTransaction() && !safe) {
-            throw new RemoteCallException(
-                    ("Service '%1$s' was called without a transaction, although distlock.txn.http.targets.%1$s.require-transaction"
-                                    + " is true. To pass one to another thread, use TransactionCoordinator.propagating(executor)")
-                            .formatted(target.name()));
+            throw CallProblem.TRANSACTION_REQUIRED.rejection(RemoteCallException::new, target.name(), target.name());
         }
         return Optional.empty();
     }
@@ -264,17 +258,13 @@ public final class BranchCaller {
                 || !callee(target).support().isMissing(path, probePatience(target, transaction))) {
             return;
         }
-        String problem =
-                "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it."
-                        .formatted(target.name());
-        String remedy =
-                ("Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both,"
-                                + " check distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway.")
-                        .formatted(target.name());
-        warnings.report(
-                logger, problem, "They are rejected in transactions. " + remedy); // a fallback may hide the exception
-        RemoteCallException rejection =
-                new RemoteCallException("%s %s was not sent. %s".formatted(problem, OutsideText.of(request), remedy));
+        CallProblem problem = CallProblem.SERVICE_WITHOUT_DISTLOCK;
+        // A fallback may hide the exception.
+        TransactionProblems.of(transaction)
+                .application()
+                .log(problem, target.name(), "They are rejected in transactions.", target.name());
+        RemoteCallException rejection = problem.rejection(
+                RemoteCallException::new, target.name(), OutsideText.of(request) + " was not sent.", target.name());
         notSent(target, request, transaction, rejection);
         transaction.setRollbackOnly(rejection);
         ended(target, End.REFUSED, Duration.ZERO);

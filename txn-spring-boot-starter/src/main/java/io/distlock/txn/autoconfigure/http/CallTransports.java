@@ -1,13 +1,12 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallTransports<T> {
 
-    private static final Log logger = LogFactory.getLog(CallTransports.class);
     private static final int READ_TIMEOUT_FACTOR = 8;
 
     private final Supplier<TargetClients> clients;
@@ -83,13 +81,7 @@ public final class CallTransports<T> {
         try {
             return builder.apply(ofCalls);
         } catch (IllegalStateException | IllegalArgumentException e) {
-            clients.get()
-                    .warnOnce(
-                            logger,
-                            ("The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These"
-                                            + " calls may follow redirects, and ignore the target's ssl-bundle and connect-timeout.")
-                                    .formatted(e.getMessage()),
-                            "Use one of Spring Boot's builders, such as jdk(), or disable redirects and set a read timeout in your own.");
+            clients.get().problems().report(CallProblem.SETTINGS_REJECTED, String.valueOf(e.getMessage()));
             return original;
         }
     }

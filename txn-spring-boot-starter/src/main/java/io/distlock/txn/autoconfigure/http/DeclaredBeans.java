@@ -1,18 +1,16 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 
 /** Reads how beans are declared, so that a post-processor never replaces a bean with an object of another type. */
 public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
-
-    private static final Log logger = LogFactory.getLog(DeclaredBeans.class);
 
     /** Whether the bean is declared as the interface, without narrowing its type parameters. */
     public boolean isDeclaredAs(String name, Class<?> api) {
@@ -60,17 +58,11 @@ public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
         if (name.equals(primary)) {
             return; // the bean behind it is reported
         }
-        String problem = ("Calls in distributed transactions through clients from bean '%s' may follow redirects, which"
-                        + " forwards their signed context to another address.")
-                .formatted(name);
+
         if (!isDeclaredAs(name, api) && !beans.containsBeanDefinition(primary)) {
-            logger.warn("%s They also ignore the settings of their target. Declare the bean's type as %s<?>."
-                    .formatted(problem, api.getSimpleName()));
+            ApplicationProblems.of(beans).report(CallProblem.BUILDER_TYPE, name, api.getSimpleName());
         } else if (!obeysSettings) {
-            logger.warn(
-                    ("%s Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and"
-                                    + " that no customizer enables redirects.")
-                            .formatted(problem, api.getSimpleName()));
+            ApplicationProblems.of(beans).report(CallProblem.REDIRECTS, name, api.getSimpleName());
         }
     }
 

@@ -1,11 +1,10 @@
 package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.jdbc.DataSourceKind;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.BooleanProperty;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
-import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.incoming.BranchWatcher;
@@ -13,7 +12,6 @@ import io.distlock.txn.autoconfigure.incoming.CallSupport;
 import io.distlock.txn.autoconfigure.incoming.CallWarnings;
 import io.distlock.txn.autoconfigure.incoming.DependentCalls;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
-import io.distlock.txn.autoconfigure.incoming.OtherLockLibraries;
 import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import io.distlock.txn.remote.OutgoingCalls;
@@ -32,6 +30,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -60,9 +59,14 @@ public final class HttpBranchAutoConfiguration {
 
     @Bean
     TargetClients httpBranchClients(
-            HttpBranchSettings settings, ObjectProvider<SslBundles> bundles, Environment environment) {
-        TargetClients clients =
-                new TargetClients(bundles::getIfAvailable, environment.getProperty("spring.http.clients.ssl.bundle"));
+            HttpBranchSettings settings,
+            ObjectProvider<SslBundles> bundles,
+            Environment environment,
+            BeanFactory beans) {
+        TargetClients clients = new TargetClients(
+                bundles::getIfAvailable,
+                environment.getProperty("spring.http.clients.ssl.bundle"),
+                ApplicationProblems.of(beans));
         settings.targets().all().forEach(clients::requireSslBundle);
         return clients;
     }
@@ -93,8 +97,10 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
-    PlainTextWarning httpBranchPlainTextWarning(HttpBranchSettings settings, HttpBranchProperties properties) {
-        return new PlainTextWarning(settings.options().service(), properties.encryptedNetwork());
+    PlainTextWarning httpBranchPlainTextWarning(
+            HttpBranchSettings settings, HttpBranchProperties properties, BeanFactory beans) {
+        return new PlainTextWarning(
+                settings.options().service(), properties.encryptedNetwork(), ApplicationProblems.of(beans));
     }
 
     /** The addresses that discovery or another transport provides are checked when they respond. */
@@ -135,12 +141,14 @@ public final class HttpBranchAutoConfiguration {
     @Bean
     PropagationPolicy httpBranchPropagationPolicy(
             HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
-        return new PropagationPolicy(properties.including(common), ServiceList.atomicity(environment));
+        return new PropagationPolicy(
+                properties.including(common),
+                BooleanProperty.read(environment, ApplicationProblems.STRICT).orElse(false));
     }
 
     @Bean
-    DependentCalls httpBranchDependentCalls(HttpBranchSettings settings, Environment environment) {
-        return new DependentCalls(settings.options().service(), environment);
+    DependentCalls httpBranchDependentCalls(HttpBranchSettings settings, BeanFactory beans) {
+        return new DependentCalls(settings.options().service(), ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -187,7 +195,7 @@ public final class HttpBranchAutoConfiguration {
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
         boolean probesFirst =
-                BooleanProperty.read(environment, StrictMode.PROPERTY).orElseGet(policy::coversAllClients);
+                BooleanProperty.read(environment, ApplicationProblems.STRICT).orElseGet(policy::coversAllClients);
         Map<String, BranchCaller.Callee> callees = new HashMap<>();
         runtimes(settings).forEach((name, runtime) -> {
             HttpTarget target = settings.targets().named(name);
@@ -224,7 +232,6 @@ public final class HttpBranchAutoConfiguration {
             BranchWatcher watcher,
             ServiceLogs logs,
             DependentCalls dependentCalls,
-            Environment environment,
             ConfigurableListableBeanFactory beans,
             ObjectProvider<CallListener> listeners) {
         SingletonSupplier<Boolean> hasRouter =
@@ -239,9 +246,7 @@ public final class HttpBranchAutoConfiguration {
                         SingletonSupplier.of(() -> coordinator.getObject().manager())::obtain,
                         SingletonSupplier.of(() -> Optional.ofNullable(xa.getIfAvailable()))::obtain,
                         watcher,
-                        ServiceList.atomicity(environment),
                         new CallWarnings(hasRouter::obtain),
-                        new OtherLockLibraries(beans),
                         dependentCalls),
                 logs.client(),
                 status -> observers.get().forEach(listener -> listener.refused(status)));

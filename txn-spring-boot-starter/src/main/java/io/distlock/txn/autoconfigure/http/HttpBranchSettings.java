@@ -10,7 +10,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +139,10 @@ public record HttpBranchSettings(
             return new RemoteKeys(signing, secrets);
         } catch (IllegalArgumentException e) {
             throw wrong(
-                    "The secrets of distlock.txn.http cannot be used: " + e.getMessage(),
+                    secrets.keySet().equals(Set.of(ONLY_KEY))
+                            ? "distlock.txn.secret (or distlock.txn.http.secret) is too short: it has %d bytes, at least 32 are needed"
+                                    .formatted(Objects.requireNonNull(secrets.get(ONLY_KEY)).length)
+                            : "The secrets of distlock.txn.http.keys cannot be used: " + e.getMessage(),
                     "Use 32 random bytes or more for each, such as from: openssl rand -base64 32");
         }
     }

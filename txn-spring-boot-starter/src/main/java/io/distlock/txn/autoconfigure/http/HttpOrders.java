@@ -125,7 +125,16 @@ final class HttpOrders implements RemoteCalls {
                 HttpRequest.newBuilder(URI.create(base + order.path())).method(order.method(), BodyPublishers.noBody());
         headers.forEach(request::header);
         request.setHeader(RemoteHeaders.COMMAND, order.command());
-        HttpResponse<Void> response = client.send(request, target.orderTimeout(), BodySubscribers.discarding());
+        HttpResponse<Void> response;
+        try {
+            response = client.send(request, target.orderTimeout(), BodySubscribers.discarding());
+        } catch (ConnectException e) {
+            // The JDK's exception has no message.
+            ConnectException described = new ConnectException(
+                    "Cannot connect to %s%s".formatted(base.getHost(), base.getPort() < 0 ? "" : ":" + base.getPort()));
+            described.initCause(e);
+            throw described;
+        }
         if ("http".equalsIgnoreCase(base.getScheme())) {
             plainText.responded(target.name(), base.getHost());
         }

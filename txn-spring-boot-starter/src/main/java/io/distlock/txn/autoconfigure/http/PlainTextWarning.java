@@ -1,11 +1,12 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CallProblem;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns once for each other service that transactions reach over the network without TLS: at startup if its address is configured, and
@@ -13,16 +14,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class PlainTextWarning {
 
-    private static final Logger log = LoggerFactory.getLogger(PlainTextWarning.class);
-
     private static final Pattern LOOPBACK =
             Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[?(::|(0:){7})1]?", Pattern.CASE_INSENSITIVE);
 
+    private final Problems problems;
     private final String self;
     private final boolean encryptedNetwork;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-    PlainTextWarning(String self, boolean encryptedNetwork) {
+    PlainTextWarning(String self, boolean encryptedNetwork, Problems problems) {
+        this.problems = problems;
         this.self = self;
         this.encryptedNetwork = encryptedNetwork;
     }
@@ -35,28 +36,27 @@ public final class PlainTextWarning {
     /** Reports that a service has responded from a host without TLS. */
     public void responded(String service, String host) {
         if (!reported.contains(service) && !isLoopback(host)) {
-            report(List.of(service));
+            report(List.of(service), names -> problems.warn(CallProblem.PLAIN_TEXT, names));
         }
     }
 
     /** Checks targets whose configured address is the one in use. */
     void configured(List<HttpTarget> targets) {
-        report(targets.stream()
-                .filter(HttpTarget::isOpenToTheNetwork)
-                .map(HttpTarget::name)
-                .toList());
+        report(
+                targets.stream()
+                        .filter(HttpTarget::isOpenToTheNetwork)
+                        .map(HttpTarget::name)
+                        .toList(),
+                names -> problems.report(CallProblem.PLAIN_TEXT, names));
     }
 
-    private void report(List<String> services) {
+    private void report(List<String> services, Consumer<List<String>> reporter) {
         List<String> first = services.stream()
                 .filter(reported::add)
                 .filter(service -> !service.equals(self))
                 .toList();
         if (!first.isEmpty() && !encryptedNetwork) {
-            log.warn(
-                    "Transactions go to {} without TLS, so calls can be modified in transit. Enable TLS for their URLs, registered"
-                            + " instances or gRPC channels, or set distlock.txn.http.encrypted-network=true if the network encrypts traffic",
-                    first);
+            reporter.accept(first);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.LogScope;
@@ -27,7 +28,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Connects to the logs of the other services, and probes them so that a wrong address shows before a crash needs it. Thread-safe. */
 final class ServiceLogs
@@ -41,8 +41,10 @@ final class ServiceLogs
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
-    /** Services start in any order, so the first failures are expected. */
     private static final int FAILURES_BEFORE_WARNING = 3;
+
+    /** Services start in any order, so one that has never responded gets two minutes. */
+    private static final int FAILURES_AT_STARTUP = 12;
 
     private static final String NOT_CHECKED = "not checked yet";
     private static final String REACHABLE = "reachable";
@@ -62,10 +64,10 @@ final class ServiceLogs
             throw new TransactionConfigurationException(
                     String.valueOf(e.getMessage()), "Change distlock.txn.http.service of one of them.");
         }
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("distlock-txn-service-log-");
-        factory.setDaemon(true);
+
         // each service has at most one probe and one request of recovery in flight
-        this.threads = new ScheduledThreadPoolExecutor(2 * services.runtimes().size() + 1, factory);
+        this.threads = new ScheduledThreadPoolExecutor(
+                2 * services.runtimes().size() + 1, DaemonThreads.numbered("distlock-txn-service-log-"));
         threads.setKeepAliveTime(1, TimeUnit.MINUTES);
         threads.allowCoreThreadTimeOut(true);
         if (scope == LogScope.SERVICE) {
@@ -104,7 +106,7 @@ final class ServiceLogs
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext().equals(context) && probing.compareAndSet(false, true)) {
-            reachability.keySet().forEach(service -> probe(service, 1));
+            reachability.keySet().forEach(service -> probe(service, FAILURES_AT_STARTUP));
         }
     }
 
@@ -113,19 +115,20 @@ final class ServiceLogs
         threads.shutdownNow();
     }
 
-    private void probe(String service, int attempt) {
+    /** @param failuresLeft how many more failures lead to the warning */
+    private void probe(String service, int failuresLeft) {
         var unused = client.probe(service).whenComplete((id, failure) -> {
             String cause =
                     failure == null ? "" : OutsideText.of(Objects.requireNonNullElse(failure.getCause(), failure));
             reachability.put(service, failure == null ? REACHABLE : "unreachable: " + cause);
-            if (failure != null && attempt == FAILURES_BEFORE_WARNING) {
+            if (failure != null && failuresLeft == 1) {
                 log.warn(
                         "The log of service '{}' is unreachable, so branches of its transactions cannot be recovered here: {}",
                         service,
                         cause);
             }
             var unusedNext = threads.schedule(
-                    () -> probe(service, failure == null ? 1 : attempt + 1),
+                    () -> probe(service, failure == null ? FAILURES_BEFORE_WARNING : Math.max(0, failuresLeft - 1)),
                     PROBE_INTERVAL.toSeconds(),
                     TimeUnit.SECONDS);
         });

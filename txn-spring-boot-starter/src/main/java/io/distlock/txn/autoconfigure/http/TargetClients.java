@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ReloadingSslBundle;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -14,15 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
-import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Holds the connections for phase-two commands and log queries, which follow no redirects, and what the application's clients
@@ -33,18 +31,20 @@ public final class TargetClients implements AutoCloseable {
     private final Supplier<@Nullable SslBundles> bundles;
     private final @Nullable String bundleOfClients;
     private final Optional<ReloadingSslBundle> sharedBundle;
-    private final StrictMode warnings = new StrictMode(false);
+    private final Problems problems;
     private final Map<String, Connections> blockingClients = new ConcurrentHashMap<>();
     private final Map<String, Connections> proxiedClients = new ConcurrentHashMap<>();
-    private final ExecutorService waiters = Executors.newCachedThreadPool(daemons()); // one for each open call
+    private final ExecutorService waiters =
+            Executors.newCachedThreadPool(DaemonThreads.numbered("distlock-txn-response-")); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
 
     TargetClients(Supplier<@Nullable SslBundles> bundles) {
-        this(bundles, null);
+        this(bundles, null, Problems.withDefaults(false));
     }
 
     /** @param bundleOfClients name of the one that all HTTP clients of the application use, if there is one */
-    TargetClients(Supplier<@Nullable SslBundles> bundles, @Nullable String bundleOfClients) {
+    TargetClients(Supplier<@Nullable SslBundles> bundles, @Nullable String bundleOfClients, Problems problems) {
+        this.problems = problems;
         this.bundles = bundles;
         this.bundleOfClients = bundleOfClients;
         this.sharedBundle =
@@ -114,12 +114,6 @@ public final class TargetClients implements AutoCloseable {
         proxiedClients.clear();
     }
 
-    private static ThreadFactory daemons() {
-        CustomizableThreadFactory factory = new CustomizableThreadFactory("distlock-txn-response-");
-        factory.setDaemon(true);
-        return factory;
-    }
-
     /**
      * Replaces a client whose bundle or proxy is outdated. Closing it could fail a command that is about to use it. Instead, the JDK ends
      * its thread and connections once it is unreachable and its requests have completed.
@@ -176,8 +170,8 @@ public final class TargetClients implements AutoCloseable {
         });
     }
 
-    void warnOnce(Log logger, String problem, String remedy) {
-        warnings.report(logger, problem, remedy);
+    Problems problems() {
+        return problems;
     }
 
     private SslBundles sslBundles(HttpTarget target, String bundle) {

@@ -1,10 +1,9 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import java.security.Principal;
 import java.util.Optional;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -16,8 +15,6 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 /** Finds the authenticated principal of this thread, in Spring Security or else in the servlet request. */
 final class CurrentPrincipal {
 
-    private static final Log logger = LogFactory.getLog(CurrentPrincipal.class);
-
     private static final boolean HAS_SECURITY =
             isPresent("org.springframework.security.core.context.SecurityContextHolder");
     private static final boolean HAS_SERVLETS = isPresent("jakarta.servlet.http.HttpServletRequest")
@@ -25,13 +22,13 @@ final class CurrentPrincipal {
 
     private CurrentPrincipal() {}
 
-    static Optional<String> name(StrictMode strict) {
-        Optional<String> secured = HAS_SECURITY ? SpringSecurity.name(strict) : Optional.empty();
+    static Optional<String> name(Problems problems) {
+        Optional<String> secured = HAS_SECURITY ? SpringSecurity.name(problems) : Optional.empty();
         return secured.isEmpty() && HAS_SERVLETS ? Servlets.name() : secured;
     }
 
-    static @Nullable String nameOf(Principal principal, StrictMode strict) {
-        return HAS_SECURITY ? SpringSecurity.nameOf(principal, strict) : principal.getName();
+    static @Nullable String nameOf(Principal principal, Problems problems) {
+        return HAS_SECURITY ? SpringSecurity.nameOf(principal, problems) : principal.getName();
     }
 
     private static boolean isPresent(String type) {
@@ -40,22 +37,19 @@ final class CurrentPrincipal {
 
     private static final class SpringSecurity {
 
-        static Optional<String> name(StrictMode strict) {
+        static Optional<String> name(Problems problems) {
             return Optional.ofNullable(SecurityContextHolder.getContext().getAuthentication())
                     .filter(authentication -> !(authentication instanceof AnonymousAuthenticationToken))
-                    .map(authentication -> nameOf(authentication, strict));
+                    .map(authentication -> nameOf(authentication, problems));
         }
 
         /** Spring Security falls back to toString() for a principal of the application's own class. */
-        static @Nullable String nameOf(Principal principal, StrictMode strict) {
+        static @Nullable String nameOf(Principal principal, Problems problems) {
             String name = principal.getName();
             Object user = principal instanceof Authentication authentication ? authentication.getPrincipal() : null;
             if (name != null && user != null && name.startsWith(user.getClass().getName() + "@")) {
-                strict.report(
-                        logger,
-                        "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name."
-                                .formatted(user.getClass().getName()),
-                        "Let it implement AuthenticatedPrincipal or UserDetails.");
+                problems.report(
+                        IdempotencyProblem.UNNAMED_PRINCIPAL, user.getClass().getName());
             }
             return name;
         }

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.ConditionalOnSwitch;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.tcc.TccProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.BeanFactory;
@@ -37,7 +37,7 @@ public final class IdempotencyAutoConfiguration {
         return new IdempotentValidator(
                 beans,
                 BooleanProperty.read(environment, IdempotencyProperties.ENABLED).orElse(false),
-                StrictMode.of(environment));
+                ApplicationProblems.of(beans));
     }
 
     @Bean

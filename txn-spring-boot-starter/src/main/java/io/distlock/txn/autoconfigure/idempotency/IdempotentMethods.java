@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.spring.spel.MethodExpression;
@@ -65,16 +66,17 @@ final class IdempotentMethods {
                         Idempotent.class,
                         method,
                         MethodParameters.of(method, annotation.getSource()),
-                        ExpressionVariables.of(beans)),
+                        ExpressionVariables.of(beans),
+                        ApplicationProblems.of(beans)),
                 "key",
                 annotation.getString("key"));
-        StrictMode strict = StrictMode.of(environment);
+        Problems problems = ApplicationProblems.of(beans);
         return new IdempotentMethod(
-                new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method, strict),
-                new StoredResults(name, codecOf(name, method, type), strict),
+                new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method, problems),
+                new StoredResults(name, codecOf(name, method, type), problems),
                 stores.of(new MethodTransactions(beans).dataSourceOf(method, type)),
                 beans.getBeanProvider(CallCounter.class).getIfAvailable(() -> (operation, result) -> {}),
-                new RollbackCheck(name, strict));
+                new RollbackCheck(name, problems));
     }
 
     private String nameOf(MergedAnnotation<Idempotent> annotation, Method method, Class<?> type) {

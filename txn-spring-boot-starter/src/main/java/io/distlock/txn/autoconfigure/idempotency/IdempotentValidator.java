@@ -1,16 +1,15 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
-import io.distlock.spring.settings.StrictMode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -24,19 +23,17 @@ import org.springframework.util.ClassUtils;
 /** Fails startup if an idempotent method, also one of a lazy bean, cannot work. Thread-safe. */
 final class IdempotentValidator implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
 
-    private static final Log logger = LogFactory.getLog(IdempotentValidator.class);
-
     private final ConfigurableListableBeanFactory beans;
     private final boolean isEnabled;
-    private final StrictMode strict;
+    private final Problems problems;
     private final ProxyBypassCheck bypasses;
     private final Map<String, Class<?>> annotatedBeans = new ConcurrentSkipListMap<>();
 
-    IdempotentValidator(ConfigurableListableBeanFactory beans, boolean isEnabled, StrictMode strict) {
+    IdempotentValidator(ConfigurableListableBeanFactory beans, boolean isEnabled, Problems problems) {
         this.beans = beans;
         this.isEnabled = isEnabled;
-        this.strict = strict;
-        this.bypasses = new ProxyBypassCheck(new IdempotentAnnotation(), beans, strict);
+        this.problems = problems;
+        this.bypasses = new ProxyBypassCheck(new IdempotentAnnotation(), beans, problems);
     }
 
     /** After the proxies are created. */
@@ -86,11 +83,7 @@ final class IdempotentValidator implements BeanPostProcessor, SmartInitializingS
     private void requireOwnName(String name, String method, Map<String, String> owners) {
         String other = owners.putIfAbsent(name, method);
         if (other != null) {
-            strict.report(
-                    logger,
-                    "The @Idempotent methods %s and %s have the same name '%s', so only one of them runs for each key."
-                            .formatted(other, method, name),
-                    "Give each its own name, or let both call one annotated method.");
+            problems.report(IdempotencyProblem.SAME_NAME, other, method, name);
         }
     }
 

@@ -1,8 +1,9 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.txn.Printable;
 import io.distlock.txn.idempotency.RequestTable;
-import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.tcc.DatabaseRouting;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import java.time.Duration;
@@ -22,11 +23,8 @@ final class RequestCleaner implements AutoCloseable {
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
 
     private final long intervalMillis;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread cleaner = new Thread(task, "distlock-txn-request-cleaner");
-        cleaner.setDaemon(true);
-        return cleaner;
-    });
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-txn-request-cleaner"));
 
     RequestCleaner(Duration retention) {
         this.intervalMillis = Math.min(retention.toMillis(), INTERVAL_MAX.toMillis());

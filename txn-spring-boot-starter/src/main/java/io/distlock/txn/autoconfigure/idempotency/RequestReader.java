@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.idempotency.Request;
 import java.lang.reflect.Method;
@@ -44,16 +44,16 @@ final class RequestReader {
     private final String service;
     private final String name;
     private final RequestKey key;
-    private final StrictMode strict;
+    private final Problems problems;
     private final List<ResolvableType> types = new ArrayList<>();
     private final List<Integer> compared = new ArrayList<>();
     private final List<Integer> users = new ArrayList<>();
 
-    RequestReader(String service, String name, MethodExpression key, Method method, StrictMode strict) {
+    RequestReader(String service, String name, MethodExpression key, Method method, Problems problems) {
         this.service = service;
         this.name = name;
         this.key = new RequestKey(name, key);
-        this.strict = strict;
+        this.problems = problems;
         for (int i = 0; i < method.getParameterCount(); i++) {
             ResolvableType declared = ResolvableType.forMethodParameter(method, i);
             types.add(declared);
@@ -86,11 +86,11 @@ final class RequestReader {
         compared.forEach(index -> data.add(withSubtype(types.get(index), all.get(index))));
         List<String> names = Stream.of(arguments)
                 .filter(Principal.class::isInstance)
-                .map(argument -> CurrentPrincipal.nameOf((Principal) argument, strict))
+                .map(argument -> CurrentPrincipal.nameOf((Principal) argument, problems))
                 .filter(Objects::nonNull)
                 .toList();
         names.stream().skip(1).forEach(data::add);
-        String principal = names.isEmpty() ? CurrentPrincipal.name(strict).orElse(null) : names.get(0);
+        String principal = names.isEmpty() ? CurrentPrincipal.name(problems).orElse(null) : names.get(0);
         if (principal == null) {
             users.forEach(index -> data.add(all.get(index))); // under WebFlux, the thread has no authentication
         }

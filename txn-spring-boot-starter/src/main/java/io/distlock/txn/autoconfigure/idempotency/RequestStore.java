@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.idempotency.Request;
 import io.distlock.txn.idempotency.RequestTable;
 import java.sql.Connection;
@@ -33,10 +34,7 @@ final class RequestStore {
     /** Returns the result of an earlier call, or reserves the key. */
     Optional<String> claim(Request request) {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-            throw new IllegalStateException(
-                    ("The @Idempotent method '%s' joins a read-only transaction, which could commit the request without its work."
-                                    + " Remove readOnly from its caller")
-                            .formatted(request.name()));
+            throw IdempotencyProblem.READ_ONLY_TRANSACTION.rejection(IllegalStateException::new, request.name());
         }
         return inTransaction(table -> table.claim(request, properties.retention(), properties.waitTime()));
     }

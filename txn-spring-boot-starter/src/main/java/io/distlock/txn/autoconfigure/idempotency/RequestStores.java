@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.spring.ConfigurationException;
@@ -7,7 +8,9 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.SchemaMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
+import io.distlock.txn.autoconfigure.database.TableSetup;
 import io.distlock.txn.idempotency.RequestTable;
 import io.distlock.txn.tcc.DatabaseRouting;
 import java.sql.Connection;
@@ -18,7 +21,6 @@ import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.core.env.Environment;
 
 /** Prepares the request table of each database that idempotent methods use. Thread-safe. */
@@ -51,14 +53,10 @@ final class RequestStores implements AutoCloseable {
             DatabaseRouting routing =
                     beans.getBeanProvider(DatabaseRouting.class).getIfAvailable();
             if (routing == null && DataSourceKind.of(dataSource) == DataSourceKind.ROUTING) {
-                logger.warn(
-                        "@Idempotent methods use a routing DataSource, and expired requests are deleted only in its default database."
-                                + " If the methods write to others, define a DatabaseRouting bean that lists them.");
+                ApplicationProblems.of(beans).report(IdempotencyProblem.UNLISTED_DATABASES);
             }
             if (DataSourceKind.routesLazily(dataSource)) {
-                logger.warn(
-                        "@Idempotent methods use a routing DataSource behind a LazyConnectionDataSourceProxy. The request is recorded"
-                                + " first, so all their work uses the route of the caller. If a method selects a route, select it before the call instead.");
+                ApplicationProblems.of(beans).report(IdempotencyProblem.LAZY_ROUTING);
             }
             cleaner.add(dataSource, routing);
         }
@@ -75,9 +73,7 @@ final class RequestStores implements AutoCloseable {
         try (DefaultRouteDataSource outside = new DefaultRouteDataSource(dataSource);
                 Connection connection = outside.getConnection()) {
             RequestTable table = new RequestTable(connection);
-            if (initialization == SchemaInitialization.ALWAYS
-                    || (initialization == SchemaInitialization.EMBEDDED
-                            && EmbeddedDatabaseConnection.isEmbedded(outside))) {
+            if (TableSetup.isWanted(initialization, outside)) {
                 create(table);
             }
             requireReadable(table);

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.incoming;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.concurrent.Waits;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.engine.BranchCalls;
@@ -18,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +28,6 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
@@ -54,9 +53,14 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean polling = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, daemons("distlock-txn-watch-"));
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-txn-watch-"));
     private final ExecutorService threads = new ThreadPoolExecutor(
-            0, THREADS_MAX, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), daemons("distlock-txn-callback-"));
+            0,
+            THREADS_MAX,
+            30,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.numbered("distlock-txn-callback-"));
     private volatile boolean running;
 
     public BranchWatcher(Duration shutdownTimeout) {
@@ -215,12 +219,6 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
         return CompletableFuture.allOf(
                         calls.stream().map(watch -> watch.completed).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private static ThreadFactory daemons(String prefix) {
-        CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
-        factory.setDaemon(true);
-        return factory;
     }
 
     private record Participant(BranchCalls calls, String name) {}

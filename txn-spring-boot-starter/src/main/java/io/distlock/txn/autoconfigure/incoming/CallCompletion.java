@@ -5,10 +5,10 @@ import static org.springframework.transaction.support.TransactionSynchronization
 import static org.springframework.transaction.support.TransactionSynchronization.STATUS_UNKNOWN;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.spring.CallerContext;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.spring.IsolationGuard;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
@@ -41,7 +41,7 @@ final class CallCompletion implements EarlierCalls {
     private final SubordinateTransaction call;
     private final BranchCalls participants;
     private final Optional<XaBranches> xa;
-    private final StrictMode strict;
+
     private final Set<Object> boundBefore =
             Set.copyOf(TransactionSynchronizationManager.getResourceMap().keySet());
     private boolean needsOutcome;
@@ -51,11 +51,10 @@ final class CallCompletion implements EarlierCalls {
     private @Nullable DetachedCallbacks callbacks;
 
     /** To be created on the thread of the call, before its transaction begins. */
-    CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa, StrictMode strict) {
+    CallCompletion(SubordinateTransaction call, BranchCalls participants, Optional<XaBranches> xa) {
         this.call = call;
         this.participants = participants;
         this.xa = xa;
-        this.strict = strict;
     }
 
     @Override
@@ -68,10 +67,8 @@ final class CallCompletion implements EarlierCalls {
                     "Lock '%s' is busy, and prepared branches cannot be listed".formatted(lock), e));
         }
         if (!siblings.isEmpty()) {
-            throw doom(new IllegalTransactionStateException(
-                    ("Lock '%s' is busy and may be held by an earlier call of the same transaction, %s."
-                                    + " A lock is not reentrant across calls, because they cannot see each other's writes. Combine them into one call")
-                            .formatted(lock, siblings)));
+            throw doom(CallProblem.LOCK_HELD_BY_EARLIER_CALL.rejection(
+                    IllegalTransactionStateException::new, lock, siblings));
         }
     }
 
@@ -89,13 +86,14 @@ final class CallCompletion implements EarlierCalls {
         try {
             marker = xa.isPresent() ? xa.get().mark(call.branch()).orElse(null) : null;
             if (marker == null && !(callback.get() instanceof CacheCallback)) {
-                strict.report(
-                        logger,
-                        "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome."
-                                .formatted(callback.get().getClass().getName()),
-                        xa.isPresent()
-                                ? "Create table distlock_txn_branch in the primary XA database from io/distlock/txn/branch-<platform>.sql, or set distlock.initialize-schema=always."
-                                : "Call a @TccParticipant in the same request, or set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA).");
+                call.problems()
+                        .application()
+                        .report(
+                                CallProblem.UNRECORDED_OUTCOME,
+                                callback.get().getClass().getName(),
+                                xa.isPresent()
+                                        ? "Create table distlock_txn_branch in the primary XA database from io/distlock/txn/branch-<platform>.sql, or set distlock.initialize-schema=always."
+                                        : "Call a @TccParticipant in the same request, or set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA).");
             }
         } catch (Exception e) {
             logger.warn(
@@ -109,9 +107,11 @@ final class CallCompletion implements EarlierCalls {
     /** The call has voted yes. Locks wait only for XA work, whose writes are not visible yet. */
     void voted() {
         if (call.ownBranches().stream().noneMatch(this::isXa)) {
-            guards = DetachedCallbacks.take(CallCompletion::onlyGuards).leaveThread();
+            guards = DetachedCallbacks.take(CallCompletion::onlyGuards, call.problems(), false)
+                    .leaveThread();
         }
-        callbacks = DetachedCallbacks.take(synchronization -> true).leaveThread();
+        callbacks = DetachedCallbacks.take(synchronization -> true, call.problems(), false)
+                .leaveThread();
     }
 
     /** The transaction has left this thread. */
@@ -158,10 +158,7 @@ final class CallCompletion implements EarlierCalls {
             return outcomeOf(marker);
         }
         if (reliesOnBranches && rememberingBranches().isEmpty()) {
-            logger.warn(
-                    ("The callbacks of %s get STATUS_UNKNOWN, because the branches that would record its outcome voted read-only."
-                                    + " Call a @TccParticipant or send a message in the same request")
-                            .formatted(call.branch()));
+            call.problems().report(CallProblem.OUTCOME_OF_READ_ONLY_BRANCHES, call.branch());
         }
         for (BranchId branch : rememberingBranches()) {
             BranchStatus status = Waits.join(participants.status(branch));
@@ -171,9 +168,7 @@ final class CallCompletion implements EarlierCalls {
             if (status != BranchStatus.UNKNOWN) {
                 return status == BranchStatus.COMMITTED ? STATUS_COMMITTED : STATUS_ROLLED_BACK;
             }
-            logger.warn(
-                    "The participant of %s does not report its outcome, which after-commit callbacks need. Implement status()"
-                            .formatted(branch));
+            call.problems().report(CallProblem.PARTICIPANT_WITHOUT_STATUS, branch);
         }
         return STATUS_UNKNOWN;
     }

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.incoming;
 
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,7 +9,5 @@ public record CallSupport(
         Supplier<DistributedTransactionManager> manager,
         Supplier<Optional<XaBranches>> xa,
         BranchWatcher watcher,
-        StrictMode strict,
         CallWarnings warnings,
-        OtherLockLibraries otherLocks,
         DependentCalls dependentCalls) {}

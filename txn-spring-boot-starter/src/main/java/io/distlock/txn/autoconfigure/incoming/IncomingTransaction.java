@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
@@ -19,10 +21,11 @@ import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.Rejections;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
+import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.engine.AdoptingTransaction;
-import io.distlock.txn.engine.DatabaseWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteCallException;
@@ -36,7 +39,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -72,7 +74,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         this.delegate = branch.subordinate();
         this.support = support;
         this.callbacks =
-                new CallCompletion(delegate, engine.calls(), support.xa().get(), support.strict());
+                new CallCompletion(delegate, engine.calls(), support.xa().get());
         this.methods = new OutermostMethod(this, support.warnings());
     }
 
@@ -102,14 +104,23 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     private void logRollback(Throwable cause) {
         // The caller's timeout can come first, and would hide what the handler was waiting for.
         Optional<Throwable> thrown = details().exception().filter(exception -> !exception.equals(cause));
-        log.atLevel(responseStatus < REDIRECTION ? Level.WARN : Level.INFO)
-                .log(() -> "%s votes to roll back branch %s: %s%s"
-                        .formatted(
-                                OutsideText.of(request.description()),
-                                branch(),
-                                Printable.of(cause),
-                                thrown.map(exception -> "; the handler threw " + Printable.of(exception))
-                                        .orElse("")));
+        String call = OutsideText.of(request.description());
+        String reason = Printable.of(cause)
+                + thrown.map(exception -> "; the handler threw " + Printable.of(exception))
+                        .orElse("");
+        String handler = request.handler().get();
+        boolean hasWarned = responseStatus < REDIRECTION
+                && problems()
+                        .application()
+                        .warn(
+                                CallProblem.HIDDEN_ROLLBACK,
+                                new Detail(call),
+                                new Detail(branch()),
+                                new Detail(reason),
+                                handler.isEmpty() ? "its handler" : handler);
+        if (!hasWarned) {
+            log.info("{} votes to roll back branch {}: {}", call, branch(), reason);
+        }
     }
 
     /** Callers see only the class of an unexpected exception, and the server logs it without the transaction's ID. */
@@ -218,7 +229,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
                 delegate.writes().undone();
             }
             if (ConnectionWork.current().runsLocalTransactions()) {
-                support.warnings().checkCallbacks(); // theirs have only just been registered
+                support.warnings().checkCallbacks(problems()); // theirs have only just been registered
             }
             callbacks.beforeVote();
         }
@@ -226,10 +237,6 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         Outcome outcome = delegate.settledOutcome().orElseThrow();
         if (outcome instanceof Outcome.InDoubt) {
             callbacks.voted();
-            support.xa()
-                    .get()
-                    .filter(xa -> delegate.ownBranches().stream().anyMatch(own -> xa.isXa(own.participant())))
-                    .ifPresent(xa -> support.otherLocks().branchPrepared());
         }
         return outcome;
     }
@@ -280,6 +287,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public TransactionDetails details() {
         return delegate.details();
+    }
+
+    @Override
+    public TransactionProblems problems() {
+        return delegate.problems();
     }
 
     @Override

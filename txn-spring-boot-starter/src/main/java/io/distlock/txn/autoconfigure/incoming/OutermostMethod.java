@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.incoming;
 import io.distlock.txn.autoconfigure.manager.CalledMethods;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.engine.TransactionProblems;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -41,7 +42,7 @@ final class OutermostMethod implements CalledMethods {
             return;
         }
         apply.run();
-        warnings.checkRouters();
+        warnings.checkRouters(TransactionProblems.of(call));
         if (canCommit()) {
             ConnectionWork.current().beforeCalledMethod(status.isReadOnly());
         }
@@ -85,7 +86,7 @@ final class OutermostMethod implements CalledMethods {
 
     @Override
     public void suspendedBy(String method) {
-        warnings.separateTransaction(method);
+        warnings.separateTransaction(method, TransactionProblems.of(call));
     }
 
     @Override
@@ -105,8 +106,8 @@ final class OutermostMethod implements CalledMethods {
 
     /** The handler has returned. */
     void beforeVote() {
-        warnings.checkCallbacks();
-        warnings.checkRouters();
+        warnings.checkCallbacks(TransactionProblems.of(call));
+        warnings.checkRouters(TransactionProblems.of(call));
         ConnectionWork.current().beforeVote(canCommit());
     }
 

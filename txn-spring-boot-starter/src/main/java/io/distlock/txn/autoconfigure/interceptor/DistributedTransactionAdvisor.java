@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
@@ -34,10 +35,12 @@ public final class DistributedTransactionAdvisor extends AbstractPointcutAdvisor
         this.attributes = SingletonSupplier.of(() -> new DistributedTransactionAttributeSource(
                 () -> beans.getBean(DistributedTransactionProperties.class).timeout(),
                 placeholders,
-                ExpressionVariables.of(beans)));
+                ExpressionVariables.of(beans),
+                ApplicationProblems.of(beans)));
         this.advice = SingletonSupplier.of(() -> new DistributedTransactionInterceptor(
                 attributes(),
-                () -> beans.getBean(SpringTransactionCoordinator.class).manager()));
+                () -> beans.getBean(SpringTransactionCoordinator.class).manager(),
+                ApplicationProblems.of(beans)));
     }
 
     @Override

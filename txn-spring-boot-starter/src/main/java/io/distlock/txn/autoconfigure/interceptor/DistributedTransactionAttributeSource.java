@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.AnnotatedClasses;
 import io.distlock.spring.settings.DurationAttribute;
 import io.distlock.spring.spel.ExpressionVariables;
@@ -42,6 +43,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
 
     private final Supplier<Duration> defaultTimeout;
     private final StringValueResolver placeholders;
+    private final Problems problems;
     private final ExpressionVariables variables;
     private final Map<MethodClassKey, DistributedTransactionAttribute> attributes = new ConcurrentHashMap<>();
     private final Map<DistributedTransactionAttribute, BusinessKey> businessKeys = new ConcurrentHashMap<>();
@@ -51,7 +53,11 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
      * @param placeholders resolves {@code ${...}} in attributes and throws where it cannot
      */
     DistributedTransactionAttributeSource(
-            Supplier<Duration> defaultTimeout, StringValueResolver placeholders, ExpressionVariables variables) {
+            Supplier<Duration> defaultTimeout,
+            StringValueResolver placeholders,
+            ExpressionVariables variables,
+            Problems problems) {
+        this.problems = problems;
         this.variables = variables;
         this.defaultTimeout = defaultTimeout;
         this.placeholders = placeholders;
@@ -143,7 +149,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                     text(method, "log", annotation.log()).orElse(""),
                     rules(annotation));
             text(method, "businessKey", annotation.businessKey())
-                    .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text, variables)));
+                    .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text, variables, problems)));
             return attribute;
         } catch (IllegalArgumentException e) {
             throw new DistributedTransactionConfigurationException(
@@ -170,7 +176,8 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
         DurationAttribute timeout = new DurationAttribute(
                 "timeout",
                 "@DistributedTransaction on " + DistributedTransactionConfigurationException.describe(method),
-                TransactionOptions.of("any")::withTimeout);
+                TransactionOptions.of("any")::withTimeout,
+                problems);
         return text(method, "timeout", annotation.timeout())
                 .map(text -> timeout.parse(
                         text,

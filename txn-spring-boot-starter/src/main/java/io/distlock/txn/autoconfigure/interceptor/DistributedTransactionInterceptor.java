@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -11,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,13 +42,16 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
 
     private final transient DistributedTransactionAttributeSource attributes;
     private final transient Supplier<DistributedTransactionManager> manager;
-    private final transient Set<String> warned = ConcurrentHashMap.newKeySet();
+    private final transient Problems problems;
 
     DistributedTransactionInterceptor(
-            DistributedTransactionAttributeSource attributes, Supplier<DistributedTransactionManager> manager) {
+            DistributedTransactionAttributeSource attributes,
+            Supplier<DistributedTransactionManager> manager,
+            Problems problems) {
         setTransactionAttributeSource(attributes);
         this.attributes = attributes;
         this.manager = manager;
+        this.problems = problems;
     }
 
     /** Gives the transaction its business key, or records under that key why it could not begin. */
@@ -160,10 +164,8 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
         }
         if (!future.isDone()) {
             status.setRollbackOnly();
-            throw new IllegalTransactionStateException(
-                    ("%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not"
-                                    + " undone. Do the work in the method, and return CompletableFuture.completedFuture(result)")
-                            .formatted(info.getJoinpointIdentification()));
+            throw TransactionProblem.INCOMPLETE_FUTURE.rejection(
+                    IllegalTransactionStateException::new, info.getJoinpointIdentification());
         }
         try {
             future.get();
@@ -212,14 +214,11 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
                 && !attribute.rollbackOn(failure)
                 && info.getTransactionStatus() instanceof DefaultTransactionStatus status
                 && status.isNewTransaction()
-                && !status.isLocalRollbackOnly()
-                && warned.add(info.getJoinpointIdentification())) {
-            logger.warn(
-                    ("%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default."
-                                    + " Set rollbackFor = Exception.class, or noRollbackFor if this is intended")
-                            .formatted(
-                                    info.getJoinpointIdentification(),
-                                    failure.getClass().getName()));
+                && !status.isLocalRollbackOnly()) {
+            problems.report(
+                    TransactionProblem.COMMITTED_DESPITE_EXCEPTION,
+                    info.getJoinpointIdentification(),
+                    new Detail(failure.getClass().getName()));
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -33,7 +33,7 @@ public final class DistributedTransactionValidator
         implements BeanPostProcessor, SmartInitializingSingleton, BeanFactoryAware, Ordered {
 
     private final Supplier<DistributedTransactionAdvisor> advisor;
-    private final StrictMode strict;
+    private final Problems problems;
     private final Consumer<String> logs;
     private final Map<Class<?>, Set<Method>> annotatedMethods = new ConcurrentHashMap<>();
     private @Nullable ConfigurableListableBeanFactory beans;
@@ -44,9 +44,9 @@ public final class DistributedTransactionValidator
      * @param logs told the logs that annotations name
      */
     public DistributedTransactionValidator(
-            Supplier<DistributedTransactionAdvisor> advisor, Consumer<String> logs, StrictMode strict) {
+            Supplier<DistributedTransactionAdvisor> advisor, Consumer<String> logs, Problems problems) {
         this.advisor = advisor;
-        this.strict = strict;
+        this.problems = problems;
         this.logs = logs;
     }
 
@@ -54,7 +54,7 @@ public final class DistributedTransactionValidator
     public void setBeanFactory(BeanFactory factory) {
         if (factory instanceof ConfigurableListableBeanFactory all) {
             beans = all;
-            bypasses = new ProxyBypassCheck(new TransactionAnnotation(), all, strict);
+            bypasses = new ProxyBypassCheck(new TransactionAnnotation(), all, problems);
         }
     }
 
@@ -104,15 +104,20 @@ public final class DistributedTransactionValidator
         return methodsOf(AopProxyUtils.ultimateTargetClass(bean));
     }
 
+    /** Whether any bean that has been created so far has the annotation. */
+    public boolean hasAnnotatedMethods() {
+        return annotatedMethods.values().stream().anyMatch(methods -> !methods.isEmpty());
+    }
+
     private Set<Method> methodsOf(Class<?> type) {
         Set<Method> known = annotatedMethods.get(type);
         if (known == null) {
-            InDoubtCatchCheck.check(type, strict);
+            InDoubtCatchCheck.check(type, problems);
             known = annotatedMethods(type);
             for (Method method : known) {
                 DistributedTransactionAttribute attribute =
                         advisor.get().attributes().getTransactionAttribute(method, type);
-                KotlinResults.check("@DistributedTransaction", method, type, strict);
+                KotlinResults.check("@DistributedTransaction", method, type, problems);
                 if (attribute != null && !attribute.log().isEmpty()) {
                     logs.accept(attribute.log());
                 }

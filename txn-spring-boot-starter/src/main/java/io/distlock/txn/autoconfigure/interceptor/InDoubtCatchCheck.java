@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.TransactionInDoubtException;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -42,17 +43,18 @@ final class InDoubtCatchCheck extends ClassVisitor {
         this.annotatedMethods = annotatedMethods;
     }
 
-    static void check(Class<?> beanType, StrictMode strict) {
+    static void check(Class<?> beanType, Problems problems) {
         Class<?> type = ClassUtils.getUserClass(beanType);
         if (type.getName().startsWith("org.springframework.")) {
             return;
         }
         for (String method : affectedMethods(type)) {
-            strict.report(
-                    logger,
-                    "%s.%s catches %s, but @DistributedTransaction methods throw %s."
-                            .formatted(type.getName(), method, CORE.replace('/', '.'), SPRING.replace('/', '.')),
-                    "Change the import, or use InDoubtFailure.find(exception), which recognizes both.");
+            problems.report(
+                    TransactionProblem.WRONG_IN_DOUBT_EXCEPTION,
+                    type.getName(),
+                    method,
+                    CORE.replace('/', '.'),
+                    SPRING.replace('/', '.'));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.proxy.ComposedAnnotations;
 import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.proxy.ProxiedAnnotation;
@@ -64,10 +65,7 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         composed.checkAttributes(beanType);
         composed.checkConstructors(beanType);
         if (methods.isEmpty() && AnnotatedElementUtils.hasAnnotation(beanType, DistributedTransaction.class)) {
-            findings.warn(
-                    beanType,
-                    "has no effect, because it applies only to public methods, and the class has none",
-                    "Make the methods public, or annotate them.");
+            findings.report(AnnotationProblem.NO_PUBLIC_METHOD, beanType);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.jdbc;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
@@ -38,9 +38,8 @@ public final class DistributedTransactionJdbcAutoConfiguration {
     LogDataSources decisionLogDataSources(
             JdbcLogProperties properties,
             DistributedTransactionProperties transactions,
-            Environment environment,
             ConfigurableListableBeanFactory beans) {
-        return new LogDataSources(properties, transactions.log().scope(), beans, StrictMode.of(environment));
+        return new LogDataSources(properties, transactions.log().scope(), beans, ApplicationProblems.of(beans));
     }
 
     @Bean

@@ -1,13 +1,16 @@
 package io.distlock.txn.autoconfigure.jdbc;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.DecisionLogFactory;
+import io.distlock.txn.autoconfigure.DecisionLogFactory.Created;
 import io.distlock.txn.autoconfigure.MissingTables;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.autoconfigure.database.TableSetup;
 import io.distlock.txn.log.jdbc.DecisionLogSchema;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.log.jdbc.JdbcDecisionLogOptions;
@@ -21,7 +24,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 
 /** Makes logs in a database of the application. Thread-safe. */
 final class JdbcDecisionLogFactory implements DecisionLogFactory {
@@ -82,9 +84,7 @@ final class JdbcDecisionLogFactory implements DecisionLogFactory {
         String place = "a database that is not available yet";
         // The calling thread may have selected a tenant.
         try (DefaultRouteDataSource database = new DefaultRouteDataSource(dataSource)) {
-            if (initialization == SchemaInitialization.ALWAYS
-                    || (initialization == SchemaInitialization.EMBEDDED
-                            && EmbeddedDatabaseConnection.isEmbedded(database))) {
+            if (TableSetup.isWanted(initialization, database)) {
                 DecisionLogSchema.create(database, options.tablePrefix());
             }
             Waits.join(log.ping());
@@ -107,7 +107,7 @@ final class JdbcDecisionLogFactory implements DecisionLogFactory {
     private static String product(DataSource dataSource) {
         try (Connection connection = dataSource.getConnection()) {
             DatabaseMetaData database = connection.getMetaData();
-            return database.getDatabaseProductName() + " " + database.getDatabaseProductVersion();
+            return DatabaseProduct.nameOf(connection) + " " + database.getDatabaseProductVersion();
         } catch (SQLException e) {
             return "an unidentified database";
         }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.jdbc;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.TransactionMark;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,7 +21,7 @@ final class LastStatement {
     static Optional<SQLException> refusedBy(DataSource dataSource, TransactionMark mark) {
         Connection connection = DataSourceUtils.getConnection(dataSource);
         try {
-            if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            if (DatabaseProduct.POSTGRESQL.isBehind(connection)) {
                 try (Statement statement = connection.createStatement()) {
                     statement.execute("SELECT 1");
                 }

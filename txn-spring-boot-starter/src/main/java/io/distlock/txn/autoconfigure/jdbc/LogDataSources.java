@@ -1,12 +1,13 @@
 package io.distlock.txn.autoconfigure.jdbc;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.UnresolvedPlaceholders;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.LogScope;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLogOptions;
@@ -38,18 +39,18 @@ final class LogDataSources implements AutoCloseable {
 
     private final BeanChoice<DataSource> choice;
     private final ConfigurableListableBeanFactory beans;
-    private final StrictMode strict;
+    private final Problems problems;
     private final String tablePrefix;
     private final Optional<ReservedPool> separate;
     private final Map<DataSource, DefaultRouteDataSource> pinned = Collections.synchronizedMap(new IdentityHashMap<>());
 
     LogDataSources(
-            JdbcLogProperties properties, LogScope scope, ConfigurableListableBeanFactory beans, StrictMode strict) {
+            JdbcLogProperties properties, LogScope scope, ConfigurableListableBeanFactory beans, Problems problems) {
         this.choice = new BeanChoice<>(DataSource.class, PROPERTY, properties.dataSource(), beans);
         this.tablePrefix = properties.options(scope).tablePrefix();
         this.separate = separatePool(properties);
         this.beans = beans;
-        this.strict = strict;
+        this.problems = problems;
     }
 
     boolean isClear() {
@@ -78,12 +79,7 @@ final class LogDataSources implements AutoCloseable {
         String name = requireName();
         DataSourceKind kind = DataSourceKind.of(name, beans);
         if (kind.isVariable()) {
-            strict.report(
-                    logger,
-                    ("The decision log 'jdbc' uses DataSource '%s', which %s. Transactions can only be recovered if background threads"
-                                    + " of all instances always get the same database.")
-                            .formatted(name, kind.description()),
-                    "Set %s to a singleton DataSource for one database.".formatted(PROPERTY));
+            problems.report(DatabaseProblem.VARIABLE_LOG, name, kind.description());
         }
         DatabaseInitializers.run(beans);
         DataSource dataSource = unwrap(choice.get(name));
@@ -115,10 +111,7 @@ final class LogDataSources implements AutoCloseable {
                 ? Optional.empty()
                 : ReservedPool.like(dataSource, POOL, options.threads() + HEARTBEAT_CONNECTIONS, options.stepTimeout());
         if (reserved.isEmpty()) {
-            strict.report(
-                    logger,
-                    "The decision log shares the application's connections, so an exhausted pool delays recovery in other services.",
-                    "Use a singleton HikariCP or Druid pool, or set distlock.txn.log.jdbc.url.");
+            problems.report(DatabaseProblem.SHARED_LOG_POOL);
         }
         return reserved;
     }

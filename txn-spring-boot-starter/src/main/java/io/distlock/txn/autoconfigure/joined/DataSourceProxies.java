@@ -1,9 +1,12 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.engine.TransactionProblems;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
@@ -42,7 +45,7 @@ final class DataSourceProxies {
 
     /** @param database null for a router */
     static DataSource create(
-            DataSource target, @Nullable JoinedDatabase database, JoinedWarnings warnings, Connections connections) {
+            DataSource target, @Nullable JoinedDatabase database, Problems problems, Connections connections) {
         ProxyFactory factory = new ProxyFactory(target);
         factory.addInterface(TransparentDataSource.class);
         factory.addInterface(PoolIdentity.class);
@@ -50,7 +53,7 @@ final class DataSourceProxies {
         factory.setProxyTargetClass(!Modifier.isFinal(modifiers) && !Modifier.isPrivate(modifiers));
         Field pool = isHikari(target) ? ReflectionUtils.findField(target.getClass(), "pool") : null;
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> {
-            Object result = invoke(invocation, database, warnings, connections);
+            Object result = invoke(invocation, database, connections);
             // Spring Boot's pool metrics read this field of the bean, which HikariCP sets for the first connection.
             Object bean = ((ProxyMethodInvocation) invocation).getProxy();
             if (pool != null && factory.isProxyTargetClass() && pool.trySetAccessible() && pool.get(bean) == null) {
@@ -60,7 +63,7 @@ final class DataSourceProxies {
         });
         advisor.setMappedNames("getConnection", "isWrapperFor", "unwrap");
         factory.addAdvisor(advisor);
-        ResourceKeyLookup lookup = new ResourceKeyLookup(target, warnings);
+        ResourceKeyLookup lookup = new ResourceKeyLookup(target, problems);
         NameMatchMethodPointcutAdvisor identity =
                 new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> lookup.key());
         identity.setMappedName("getWrappedObject");
@@ -116,11 +119,7 @@ final class DataSourceProxies {
     }
 
     private static @Nullable Object invoke(
-            MethodInvocation invocation,
-            @Nullable JoinedDatabase database,
-            JoinedWarnings warnings,
-            Connections connections)
-            throws Throwable {
+            MethodInvocation invocation, @Nullable JoinedDatabase database, Connections connections) throws Throwable {
         String method = invocation.getMethod().getName();
         @Nullable Object[] arguments = invocation.getArguments();
         if (!method.equals("getConnection")) {
@@ -131,11 +130,13 @@ final class DataSourceProxies {
         }
         JoinedTransaction transaction = JoinedTransaction.current().orElse(null);
         if (transaction == null) {
-            CarriedTransaction.current().filter(any -> !RunningStep.isActive()).ifPresent(warnings::otherThread);
+            CarriedTransaction.current()
+                    .filter(any -> !RunningStep.isActive())
+                    .ifPresent(carried -> TransactionProblems.of(carried).reportWithName(JoinedProblem.OTHER_THREAD));
             return invocation.proceed();
         }
         if (arguments.length > 0) {
-            transaction.connectionWithArguments();
+            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.CONNECTION_WITH_ARGUMENTS);
             return invocation.proceed();
         }
         return connections.get(transaction);

@@ -1,8 +1,11 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.IsolationGuard;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.engine.TransactionProblems;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +28,12 @@ final class DeferredCallbacks {
     /** Those of committed local transactions, whose before-callbacks have run. */
     private final List<TransactionSynchronization> deferred = new ArrayList<>();
 
+    private final Transaction transaction;
+
+    DeferredCallbacks(Transaction transaction) {
+        this.transaction = transaction;
+    }
+
     List<TransactionSynchronization> added() {
         return List.copyOf(added);
     }
@@ -35,7 +44,8 @@ final class DeferredCallbacks {
 
     /** Takes the after-callbacks of a local transaction, with the resources that they would have unbound at its completion. */
     void takeFromThread(Predicate<TransactionSynchronization> filter, Set<Object> boundBefore) {
-        DetachedCallbacks taken = DetachedCallbacks.take(filter);
+        DetachedCallbacks taken = DetachedCallbacks.take(
+                filter, TransactionProblems.of(transaction), !(transaction instanceof IncomingCall));
         if (taken.mayOwnResources()) {
             taken.takeResourcesExcept(boundBefore);
         }

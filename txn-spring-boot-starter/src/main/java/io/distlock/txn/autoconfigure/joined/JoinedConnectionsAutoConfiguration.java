@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryInternals;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -81,15 +83,13 @@ public final class JoinedConnectionsAutoConfiguration {
             JoinedManagers managers,
             JoinedDataSources dataSources,
             PoolLimits limits,
-            DistributedTransactionProperties properties,
-            Environment environment) {
+            DistributedTransactionProperties properties) {
         Map<DataSource, JoinedWorkLimit> known = new ConcurrentHashMap<>(); // finding a pool takes reflection
         JoinedTransaction.Setup setup = new JoinedTransaction.Setup(
                 managers,
                 dataSource -> known.computeIfAbsent(dataSource, limits::of),
                 dataSources,
-                new LockWaitLimit(properties.lockWait()),
-                new JoinedWarnings(ServiceList.atomicity(environment)));
+                new LockWaitLimit(properties.lockWait()));
         return new JoinedMode(setup);
     }
 
@@ -113,8 +113,15 @@ public final class JoinedConnectionsAutoConfiguration {
             XaResources resources,
             JoinedDataSources dataSources,
             TransactionEngines engines,
-            Environment environment) {
-        return new XaServerChecks(properties, resources, engines, dataSources::carriesDecisions, environment);
+            Environment environment,
+            BeanFactory beans) {
+        return new XaServerChecks(
+                properties,
+                resources,
+                engines,
+                dataSources::carriesDecisions,
+                environment,
+                ApplicationProblems.of(beans));
     }
 
     static final class OnJoinedConnectionsCondition extends SpringBootCondition {

@@ -1,14 +1,17 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.database.XaProperties;
 import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.xa.JoinedPool;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -55,7 +58,6 @@ final class JoinedDataSources
                 DisposableBean,
                 JoinedRouter.Targets {
 
-    private final JoinedWarnings warnings = new JoinedWarnings(new StrictMode(false));
     private final List<JoinedDatabase> databases = new CopyOnWriteArrayList<>();
 
     /** What replaces each data source that was seen, so that a pool behind several routers has one participant. */
@@ -151,14 +153,16 @@ final class JoinedDataSources
         return replacements.get(dataSource) instanceof TransparentDataSource;
     }
 
-    /** A wrapper's new target has no proxy, so nothing else would notice its use. */
-    void reportReplacedTargets() {
+    /** Names the wrappers that have a new target. It has no proxy, so nothing else would notice its use. */
+    List<String> replacedTargets() {
+        List<String> names = new ArrayList<>();
         wrappers.forEach((wrapper, name) -> {
             DataSource target = wrapper.getTargetDataSource();
             if (target != null && !isKnown(target) && !target.equals(replacements.get(target))) {
-                warnings.replacedTarget(name);
+                names.add(name);
             }
         });
+        return names;
     }
 
     /** Prefers a database in which this thread's call has written, because its marker then needs no further branch. */
@@ -209,22 +213,22 @@ final class JoinedDataSources
         }
         if (Route.isRouter(dataSource) && !(dataSource instanceof ScopedObject)) {
             routers.add(dataSource);
-            return DataSourceProxies.create(dataSource, null, warnings, JoinedRouter.of(dataSource, name, this));
+            return DataSourceProxies.create(dataSource, null, problems(), JoinedRouter.of(dataSource, name, this));
         }
         if (!(dataSource instanceof ScopedObject) && DataSourceProxies.isInFrontOfProxy(dataSource)) {
             return dataSource;
         }
         if (DataSourceKind.of(dataSource) == DataSourceKind.ROUTING) {
             // As one branch, it would send the work of all routes to the first database.
-            return DataSourceProxies.create(dataSource, null, warnings, transaction -> {
-                transaction.unknownRouter(name);
+            return DataSourceProxies.create(dataSource, null, problems(), transaction -> {
+                UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_ROUTER, name);
                 return dataSource.getConnection();
             });
         }
         JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
         databases.add(database);
         return DataSourceProxies.create(
-                dataSource, database, warnings, transaction -> transaction.getConnection(database));
+                dataSource, database, problems(), transaction -> transaction.getConnection(database));
     }
 
     private XaResources createResources() {
@@ -246,12 +250,12 @@ final class JoinedDataSources
                     && !byResourceKey
                             .computeIfAbsent(proxy.getWrappedObject(), any -> bean)
                             .equals(bean)) {
-                warnings.sharedResourceKey(name);
+                problems().report(JoinedProblem.SHARED_RESOURCE_KEY, name);
             }
             if (processed.contains(name)) {
                 known.put(bean, true);
             } else if (!isKnown(bean)) {
-                warnings.unprocessedBean(name);
+                problems().report(JoinedProblem.UNPROCESSED_BEAN, name);
             }
             if (!DataSourceKind.of(name, beans()).isVariable()) {
                 DataSourceProxies.databaseBehind(bean).ifPresent(database -> database.addFront(bean));
@@ -261,7 +265,8 @@ final class JoinedDataSources
             useProxy(beans().getSingleton(name));
         }
         if (properties.obtain().startupChecks()) {
-            databases.forEach(WrapperCheck::run); // before the engines start and create tables
+            databases.forEach(
+                    database -> WrapperCheck.run(database, problems())); // before the engines start and create tables
         }
     }
 
@@ -280,6 +285,10 @@ final class JoinedDataSources
     /** A getter would count as an interaction with a mock, or resolve a scoped bean. */
     private static @Nullable Object fieldOf(Object bean, String name) {
         return new DirectFieldAccessor(bean).getPropertyValue(name);
+    }
+
+    private Problems problems() {
+        return ApplicationProblems.of(beans());
     }
 
     private ConfigurableListableBeanFactory beans() {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -26,7 +25,6 @@ final class JoinedDatabase implements AutoCloseable {
     private final DataSource target;
     private final JoinedPool pool;
     private final SingletonSupplier<Optional<ReservedPool>> reserved;
-    private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
 
     /** The beans that always connect to this pool. */
     private final List<DataSource> fronts = new CopyOnWriteArrayList<>();
@@ -54,10 +52,6 @@ final class JoinedDatabase implements AutoCloseable {
 
     JoinedPool pool() {
         return pool;
-    }
-
-    AtomicBoolean warnedOfSiblings() {
-        return warnedOfSiblings;
     }
 
     void addFront(DataSource bean) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.spring.LibraryInternals;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.database.Route;
@@ -99,18 +100,18 @@ final class JoinedRouter implements DataSourceProxies.Connections {
     public Connection get(JoinedTransaction transaction) throws SQLException {
         if (dynamicTransaction != null
                 && StringUtils.hasLength((String) ReflectionUtils.invokeMethod(dynamicTransaction, null))) {
-            transaction.transactionOfRouter(name);
+            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.DS_TRANSACTIONAL, name);
             return router.getConnection();
         }
         Object resolved = substituteTargets();
         DataSource target = Route.targetOf(router);
         DataSource replacement = targets.replacementOf(target).orElse(null);
         if (replacement == null) {
-            transaction.unknownRoute(name);
+            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_ROUTE, name);
         } else if (preparesConnections && !replacement.equals(target)) {
-            transaction.unknownRouter(name);
+            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_ROUTER, name);
         }
-        transaction.routed(Objects.requireNonNullElse(replacement, target), replacements);
+        UnjoinedPoolCheck.routed(transaction, Objects.requireNonNullElse(replacement, target), replacements);
         Connection connection =
                 (preparesConnections ? router : Objects.requireNonNullElse(replacement, target)).getConnection();
         if (!isStillResolved(resolved) && !targets.isExempt(target) && RawConnections.isRaw(connection)) {

@@ -15,6 +15,7 @@ import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.JoinedPool;
 import io.distlock.txn.xa.joined.JoinedWork;
+import io.distlock.txn.xa.joined.check.StatementChecks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -41,8 +41,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
             JoinedManagers managers,
             Function<DataSource, JoinedWorkLimit> limits,
             JoinedDataSources dataSources,
-            LockWaitLimit lockWait,
-            JoinedWarnings warnings) {}
+            LockWaitLimit lockWait) {}
 
     private static final Scope NOTHING = () -> {};
 
@@ -53,7 +52,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     private final Transaction transaction;
     private final Setup setup;
     private final JoinedWork work;
-    private final DeferredCallbacks callbacks = new DeferredCallbacks();
+    private final DeferredCallbacks callbacks;
     private final LocalTransactionStack locals;
     private final Map<JoinedPool, JoinedDatabase> used = new HashMap<>();
     private final List<Runnable> permits = new ArrayList<>();
@@ -67,8 +66,14 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         this.thread = thread;
         this.transaction = thread.transaction();
         this.setup = setup;
+        this.callbacks = new DeferredCallbacks(transaction);
         this.work = new JoinedWork(transaction, this);
         this.locals = new LocalTransactionStack(transaction, work, callbacks, setup, this::acceptsWork);
+        for (LocalTransactionObserver check : JoinedChecks.of(work, locals, setup.dataSources())) {
+            work.addObserver(check);
+            locals.addObserver(check);
+        }
+        StatementChecks.of(work).forEach(work::addObserver);
         setup.lockWait().of(transaction.id()).ifPresent(work.lockWaits()::limitAcrossServices);
         setup.managers().trackCaches(thread);
         this.enclosing = suspendsLocal ? setup.managers().suspendLocalTransactions() : NOTHING;
@@ -92,46 +97,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         JoinedPool pool = database.pool();
         if (isJoining()) {
             JoinedWorkLimit limit = setup.limits().apply(database.front());
-            SiblingGuard.check(thread, pool.participant(), limit::size, database.warnedOfSiblings(), work::lockWaits);
+            SiblingGuard.check(thread, pool.participant(), limit::size, work::lockWaits);
             permits.add(limit.enter(transaction.remaining()));
         }
         used.put(pool, database);
         return work.getConnection(pool);
-    }
-
-    /** A replica is another server, so the comparison of pools by their database misses it. */
-    void routed(DataSource target, List<DataSource> targetsOfRouter) {
-        if (locals.isReadOnly()
-                && work.hasRemainingWrites()
-                && isJoining()
-                && !hasWork(target)
-                && targetsOfRouter.stream().anyMatch(this::hasWork)) {
-            setup.warnings().readOnOtherPool(transaction);
-        }
-    }
-
-    void unknownRoute(String router) {
-        if (isJoining()) {
-            setup.warnings().unknownRoute(transaction, router);
-        }
-    }
-
-    void unknownRouter(String name) {
-        if (isJoining()) {
-            setup.warnings().unknownRouter(transaction, name);
-        }
-    }
-
-    void transactionOfRouter(String router) {
-        if (isJoining()) {
-            setup.warnings().transactionOfRouter(transaction, router);
-        }
-    }
-
-    void connectionWithArguments() {
-        if (isJoining()) {
-            setup.warnings().connectionWithArguments(transaction);
-        }
     }
 
     // -- for connections
@@ -157,16 +127,6 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
-    public void beforeAutoCommittedWrite(Predicate<String> tables) {
-        locals.beforeAutoCommittedWrite(tables);
-    }
-
-    @Override
-    public void beforeLocalCommit() {
-        locals.reportUnobservedManager();
-    }
-
-    @Override
     public Optional<JdbcDecisionLog> logIn(JoinedPool pool) {
         JoinedDatabase database = used.get(pool);
         return database != null && thread.isCoordinated()
@@ -180,49 +140,13 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
-    public void isolationIgnored(JoinedPool pool) {
-        setup.warnings().isolationIgnored(currentMethod(), pool.participant().name());
-    }
-
-    @Override
-    public void beforeIndependentWork(JoinedPool pool) {
-        if (locals.isInExempt()) {
-            setup.warnings().insideExempt(transaction, pool.participant().name());
-        }
-    }
-
-    @Override
-    public void independentWorkCommits(JoinedPool pool) {
-        setup.warnings().insideOtherManager(transaction, pool.participant().name());
-    }
-
-    @Override
     public Duration independentLockWait() {
         return setup.lockWait().of(transaction.id()).orElse(SiblingGuard.LOCK_WAIT);
     }
 
     @Override
-    public void independentWorkTimedOut(JoinedPool pool) {
-        setup.warnings()
-                .blockedByOwnBranch(
-                        currentMethod(), transaction, pool.participant().name());
-    }
-
-    @Override
     public boolean isCalledByIsolatedWork() {
         return !locals.isBeginningJoined() && CallStack.includesIsolatedWork();
-    }
-
-    @Override
-    public void closedWithoutCommit(JoinedPool pool) {
-        if (!CallStack.includesMyBatis()) {
-            setup.warnings().closedWithoutCommit(transaction, pool.participant().name());
-        }
-    }
-
-    @Override
-    public void warn(String problem, String remedy) {
-        setup.warnings().difference(transaction, problem, remedy);
     }
 
     // -- for locks
@@ -338,7 +262,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public void ending() {
         isEnding = true;
-        setup.dataSources().reportReplacedTargets();
+
         locals.ending();
         work.ending();
         callbacks.registerDeferred();
@@ -355,17 +279,6 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         ended();
         unbind();
         enclosing.close();
-    }
-
-    private static String currentMethod() {
-        return Objects.requireNonNullElse(
-                TransactionSynchronizationManager.getCurrentTransactionName(), "A local transaction");
-    }
-
-    private boolean hasWork(DataSource target) {
-        return DataSourceProxies.databaseBehind(target)
-                .filter(database -> work.poolsWithWork().contains(database.pool()))
-                .isPresent();
     }
 
     private boolean acceptsWork() {

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.autoconfigure.database.Route;
-import io.distlock.txn.autoconfigure.manager.CacheCallback;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -13,19 +13,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
@@ -77,7 +72,7 @@ final class LocalTransactionStack {
     private final Transaction transaction;
     private final JoinedWork work;
     private final DeferredCallbacks callbacks;
-    private final JoinedWarnings warnings;
+    private final List<LocalTransactionObserver> observers = new ArrayList<>();
     private final BooleanSupplier acceptsWork;
     private final JoinedDataSources dataSources;
     private final Optional<MethodContexts> contexts;
@@ -89,8 +84,6 @@ final class LocalTransactionStack {
     /** The innermost comes first. Spring reports the end of some levels to no method, so completed ones are removed on access. */
     private final Deque<Level> levels = new ArrayDeque<>();
 
-    private final Map<DataSource, Route> routesOfCallbacks = new HashMap<>();
-
     /** The routes of each MyBatis session that stays bound for an enclosing call. */
     private final Map<TransactionSynchronization, List<Route>> sharedRoutes = new HashMap<>();
 
@@ -101,9 +94,6 @@ final class LocalTransactionStack {
 
     private boolean isBeginningReadOnly;
 
-    /** Spring's name for each {@code @DistributedTransaction} method. A manager that is not observed replaces it with its own. */
-    private final Set<@Nullable String> distributedNames = new HashSet<>();
-
     LocalTransactionStack(
             Transaction transaction,
             JoinedWork work,
@@ -113,13 +103,14 @@ final class LocalTransactionStack {
         this.transaction = transaction;
         this.work = work;
         this.callbacks = callbacks;
-        this.warnings = setup.warnings();
+
         this.dataSources = setup.dataSources();
-        this.contexts = HAS_JPA
-                ? Optional.of(new MethodContexts(
-                        work, (problem, remedy) -> setup.warnings().difference(transaction, problem, remedy)))
-                : Optional.empty();
+        this.contexts = HAS_JPA ? Optional.of(new MethodContexts(work)) : Optional.empty();
         this.acceptsWork = acceptsWork;
+    }
+
+    void addObserver(LocalTransactionObserver observer) {
+        observers.add(observer);
     }
 
     boolean isJoining() {
@@ -170,18 +161,15 @@ final class LocalTransactionStack {
     void enteredDistributed(DefaultTransactionStatus status) {
         JoinedScope scope = status.isNewTransaction() ? null : JoinedScope.withoutCommit(transaction, work, callbacks);
         levels().push(new Level(Kind.DISTRIBUTED, status, scope));
-        distributedNames.add(TransactionSynchronizationManager.getCurrentTransactionName());
-        if (!(transaction instanceof IncomingCall)) {
-            TransactionSynchronizationManager.registerSynchronization(new UnknownPoolCheck());
-            if (HAS_JPA && status.isNewTransaction()) {
-                TransactionSynchronizationManager.registerSynchronization(JpaWork.contextClearing());
-            }
+        observers.forEach(LocalTransactionObserver::enteredDistributed);
+        if (HAS_JPA && status.isNewTransaction() && !(transaction instanceof IncomingCall)) {
+            TransactionSynchronizationManager.registerSynchronization(JpaWork.contextClearing());
         }
     }
 
     /** A manager is about to look for its transaction, which must see the changes that were made outside of one. */
     void beforeLookup() {
-        reportUnobservedManager();
+        observers.forEach(LocalTransactionObserver::beforeTransactionLookup);
         contextsOfMethod().ifPresent(MethodContexts::flush);
     }
 
@@ -191,26 +179,14 @@ final class LocalTransactionStack {
         contextsOfMethod().filter(any -> !isVote).ifPresent(MethodContexts::beforeCommit);
     }
 
-    void beforeAutoCommittedWrite(Predicate<String> tables) {
-        contextsOfMethod().ifPresent(method -> method.beforeOtherWrite(tables));
-    }
-
     /** A user of a pool's proxy must not get the connection that a raw reference, or a call without a statement, has left on the thread. */
     void beforeConnectionLookup(Object pool) {
-        // Its NOT_SUPPORTED leaves no other trace where Spring has synchronization, but no local transaction.
-        if (TransactionSynchronizationManager.isSynchronizationActive()
-                && !isInLocalTransaction()
+        observers.forEach(observer -> observer.beforeConnectionLookup(pool));
+        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder
                 && isJoining()
-                && CallStack.includesUnobservedManager()) {
-            warnings.unobservedManager(transaction);
-        }
-        if (TransactionSynchronizationManager.getResource(pool) instanceof ConnectionHolder holder && isJoining()) {
-            if (isRaw(holder)) {
-                warnings.rawPool(transaction);
-                RawConnections.release(holder);
-            } else if (!holder.isOpen() && holder.getConnectionHandle() != null && isInDistributedMethod()) {
-                RawConnections.release(holder);
-            }
+                && (isRaw(holder)
+                        || (!holder.isOpen() && holder.getConnectionHandle() != null && isInDistributedMethod()))) {
+            RawConnections.release(holder);
         }
     }
 
@@ -219,25 +195,12 @@ final class LocalTransactionStack {
      * cached rows. Without their synchronizations, they close after one use, as they do outside any transaction.
      */
     void beforeStatement() {
-        reportUnobservedManager();
+        observers.forEach(LocalTransactionObserver::beforeStatementCreation);
         if (TransactionSynchronizationManager.isSynchronizationActive() && isInDistributedMethod()) {
-            reportUnknownPools();
+
             Synchronizations.take(one -> SynchronizationKind.of(one).isJdbcSession())
                     .forEach(this::unbindUnlessShared);
             contexts.ifPresent(MethodContexts::followRoutes);
-        }
-    }
-
-    /** Warns if the thread's synchronization belongs to none of the levels. */
-    void reportUnobservedManager() {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            return;
-        }
-        boolean isUnobserved = isInDistributedMethod()
-                ? !distributedNames.contains(TransactionSynchronizationManager.getCurrentTransactionName())
-                : synchronizationOwner() == Kind.HANDLER || isInnermostSuspended();
-        if (isUnobserved && isJoining()) {
-            warnings.unobservedManager(transaction);
         }
     }
 
@@ -271,18 +234,9 @@ final class LocalTransactionStack {
         }
     }
 
-    /** Detects a pool that has no proxy, and a connection that was obtained before the distributed transaction began. */
     void beforeCommit(DefaultTransactionStatus status, String manager) {
-        if (isJoined(status)
-                && (!status.isReadOnly() || work.hasRemainingWrites())
-                && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
-                && jdbc.hasConnectionHolder()
-                && RawConnections.isRaw(jdbc.getConnectionHolder().getConnection())) {
-            if (status.isReadOnly()) {
-                warnings.readOnOtherPool(transaction);
-            } else {
-                warnings.foreignConnection(transaction, manager);
-            }
+        if (isJoined(status)) {
+            observers.forEach(observer -> observer.beforeLocalCommit(status, manager));
         }
     }
 
@@ -294,13 +248,8 @@ final class LocalTransactionStack {
             }
         }
         scopeOf(status).ifPresent(scope -> {
-            if (!(transaction instanceof IncomingCall) && hasApplicationCallbacks()) { // a call warns of any route
-                dataSources.currentRoutes().forEach(route -> routesOfCallbacks.putIfAbsent(route.target(), route));
-            }
+            observers.forEach(observer -> observer.localCommitted(status, listeners));
             scope.committed();
-            listeners.stream()
-                    .filter(listener -> !status.isReadOnly() && actsAfterCommit(listener))
-                    .forEach(listener -> warnings.executionListener(transaction, listener));
         });
     }
 
@@ -311,10 +260,7 @@ final class LocalTransactionStack {
 
     /** The distributed transaction is about to end. */
     void ending() {
-        if (routesOfCallbacks.values().stream()
-                .anyMatch(route -> route.changedTarget().isPresent() || route.isCleared())) {
-            warnings.routeOfCallback(transaction);
-        }
+
         contexts.ifPresent(MethodContexts::detach);
     }
 
@@ -335,9 +281,8 @@ final class LocalTransactionStack {
             return;
         }
         if (routes.stream().anyMatch(route -> route.changedTarget().isPresent())) {
-            IllegalTransactionStateException rejection = new IllegalTransactionStateException(
-                    "The route changed between two statements that share a MyBatis session, as an interceptor and its call do."
-                            + " Run the inner statement with propagation REQUIRES_NEW");
+            IllegalTransactionStateException rejection =
+                    JoinedProblem.ROUTE_CHANGED_IN_SESSION.rejection(IllegalTransactionStateException::new);
             transaction.setRollbackOnly(rejection);
             throw rejection;
         }
@@ -351,27 +296,13 @@ final class LocalTransactionStack {
         }
     }
 
-    /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */
-    private void reportUnknownPools() {
-        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
-            if (!(key instanceof DataSource dataSource) || !isJoining()) {
-                return;
-            }
-            if (dataSources.hasProxy(dataSource)) {
-                if (resource instanceof ConnectionHolder holder && isRaw(holder)) {
-                    warnings.rawPool(transaction);
-                }
-            } else if (!dataSources.isKnown(dataSource)) {
-                warnings.unknownPool(transaction);
-            }
-        });
-    }
-
-    private boolean isRaw(ConnectionHolder holder) {
+    /** Whether it holds a connection that a direct reference to a pool has obtained inside the transaction. */
+    boolean isRaw(ConnectionHolder holder) {
         return RawConnections.isIn(holder) && !boundBefore.contains(holder);
     }
 
-    private Optional<MethodContexts> contextsOfMethod() {
+    /** Empty unless a {@code @DistributedTransaction} method runs without a local transaction. */
+    Optional<MethodContexts> contextsOfMethod() {
         return contexts.filter(
                 any -> isInDistributedMethod() && TransactionSynchronizationManager.isSynchronizationActive());
     }
@@ -386,7 +317,7 @@ final class LocalTransactionStack {
         return false;
     }
 
-    private boolean isInLocalTransaction() {
+    boolean isInLocalTransaction() {
         for (Level level : levels()) {
             if (level.kind() == Kind.JOINED
                     && level.status() != null
@@ -397,34 +328,13 @@ final class LocalTransactionStack {
         return false;
     }
 
-    private boolean isInnermostSuspended() {
+    /** Whether the innermost level runs without synchronization, or its own is suspended. */
+    boolean lacksSynchronization() {
         Level innermost = levels().peek();
-        return innermost != null
-                && innermost.scope() != null
-                && innermost.scope().isSuspended();
-    }
-
-    private static boolean hasApplicationCallbacks() {
-        return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.getSynchronizations().stream()
-                        .anyMatch(one -> !(one instanceof JoinedScope)
-                                && !(one instanceof CacheCallback)
-                                && SynchronizationKind.of(one).runsApplicationCode()
-                                && Synchronizations.followsOutcome(one));
-    }
-
-    /** Those of distlock know which commits are deferred. */
-    private static boolean actsAfterCommit(TransactionExecutionListener listener) {
-        try {
-            Class<?> implementer = listener.getClass()
-                    .getMethod("afterCommit", TransactionExecution.class, Throwable.class)
-                    .getDeclaringClass();
-            return implementer != TransactionExecutionListener.class
-                    && Stream.of("io.distlock.lock.", "io.distlock.txn.autoconfigure.messaging.")
-                            .noneMatch(implementer.getName()::startsWith);
-        } catch (NoSuchMethodException | LinkageError cannotInspect) {
-            return false;
-        }
+        return synchronizationOwner() == Kind.HANDLER
+                || (innermost != null
+                        && innermost.scope() != null
+                        && innermost.scope().isSuspended());
     }
 
     private static boolean isIndependent(@Nullable Level level) {
@@ -473,19 +383,5 @@ final class LocalTransactionStack {
             }
         }
         return levels;
-    }
-
-    /** Runs before Spring releases the connections, at a rollback too. */
-    private final class UnknownPoolCheck implements TransactionSynchronization {
-
-        @Override
-        public int getOrder() {
-            return HIGHEST_PRECEDENCE;
-        }
-
-        @Override
-        public void beforeCompletion() {
-            reportUnknownPools();
-        }
     }
 }

@@ -1,8 +1,10 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.xa.joined.JoinedWork;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityTransaction;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,11 +37,9 @@ final class MethodContexts {
 
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent("org.hibernate.Session", MethodContexts.class.getClassLoader());
-    private static final String REMEDY =
-            "Add @Transactional to the method, or change entities only inside @Transactional methods.";
 
     private final JoinedWork work;
-    private final BiConsumer<String, String> warnings;
+
     private final Optional<DetachedEntities> detached =
             HAS_HIBERNATE ? Optional.of(new DetachedEntities()) : Optional.empty();
     private final Map<EntityManagerHolder, RoutedContexts> routed = new HashMap<>();
@@ -54,9 +53,8 @@ final class MethodContexts {
 
     private boolean hasRejectedChange;
 
-    MethodContexts(JoinedWork work, BiConsumer<String, String> warnings) {
+    MethodContexts(JoinedWork work) {
         this.work = work;
-        this.warnings = warnings;
     }
 
     /** Called before each statement of the method, which is the first sign of a new context. */
@@ -89,10 +87,8 @@ final class MethodContexts {
                 .flatMap(context -> entitiesOf(holderOf(context)).stream())
                 .flatMap(entities -> DetachedEntities.tablesOf(entities).filter(tables))
                 .findFirst()
-                .ifPresent(table -> warnings.accept(
-                        "may change table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated entity, which can overwrite the change."
-                                .formatted(table),
-                        "Run the SQL in a @Transactional method."));
+                .ifPresent(table -> TransactionProblems.of(work.transaction())
+                        .reportWithName(JoinedProblem.OUTDATED_ENTITY, table));
     }
 
     void localCommitted() {
@@ -119,22 +115,14 @@ final class MethodContexts {
 
     private void report() {
         if (hasRejectedChange) {
-            warnings.accept(
-                    "changes a JPA entity outside any local transaction, and a later local transaction rolls back. That rollback does not undo the change, which commits.",
-                    REMEDY);
+            TransactionProblems.of(work.transaction()).reportAtCommitWithName(JoinedProblem.ENTITY_CHANGE_SURVIVES);
         }
-        detached.flatMap(DetachedEntities::firstChanged)
-                .ifPresent(type -> warnings.accept(
-                        "changes the JPA entity %s after a local transaction has detached it. That change is not stored, although earlier ones were."
-                                .formatted(type),
-                        REMEDY));
+        detached.flatMap(DetachedEntities::firstChanged).ifPresent(type -> TransactionProblems.of(work.transaction())
+                .reportAtCommitWithName(JoinedProblem.DETACHED_ENTITY, type));
     }
 
     private void unknownRoute() {
-        warnings.accept(
-                "persists a JPA entity outside any local transaction, before its first statement. The entity is stored with the route of"
-                        + " that statement, even if another was selected for it.",
-                "Persist it in a @Transactional method.");
+        TransactionProblems.of(work.transaction()).reportAtCommitWithName(JoinedProblem.ROUTE_OF_PERSIST);
     }
 
     private void flushAndRemove(Predicate<TransactionSynchronization> removes) {

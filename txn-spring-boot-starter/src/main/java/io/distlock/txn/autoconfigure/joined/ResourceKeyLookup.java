@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -16,15 +18,15 @@ final class ResourceKeyLookup {
     private static final int SAMPLE_INTERVAL = 16_384;
 
     private final DataSource target;
-    private final JoinedWarnings warnings;
+    private final Problems problems;
     private final AtomicInteger inspections = new AtomicInteger();
 
     private volatile boolean isUsedDirectly;
     private volatile boolean isUsedThroughProxy;
 
-    ResourceKeyLookup(DataSource target, JoinedWarnings warnings) {
+    ResourceKeyLookup(DataSource target, Problems problems) {
         this.target = target;
-        this.warnings = warnings;
+        this.problems = problems;
     }
 
     Object key() {
@@ -45,7 +47,7 @@ final class ResourceKeyLookup {
             isUsedDirectly = true;
         }
         if (isUsedDirectly && isUsedThroughProxy) {
-            warnings.sharedResourceKey(target.getClass().getSimpleName());
+            problems.warn(JoinedProblem.SHARED_RESOURCE_KEY, target.getClass().getSimpleName());
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JoinedProblem;
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.sql.Connection;
@@ -16,12 +19,14 @@ final class WrapperCheck {
     private WrapperCheck() {}
 
     /** Fails on PostgreSQL, whose branches need the driver's API. Other databases take XA statements through a wrapper of one session. */
-    static void run(JoinedDatabase database) {
+    static void run(JoinedDatabase database, Problems problems) {
         Optional<String> wrapper;
         String product;
+        boolean isPostgres;
         try (Connection connection = database.target().getConnection()) {
             wrapper = DriverConnection.hiddenBy(connection);
-            product = connection.getMetaData().getDatabaseProductName();
+            product = DatabaseProduct.nameOf(connection);
+            isPostgres = DatabaseProduct.POSTGRESQL.isBehind(connection);
         } catch (SQLException | RuntimeException e) {
             log.debug("DataSource '{}' was not checked for wrappers", database.name(), e); // XaServerChecks reports it
             return;
@@ -36,12 +41,9 @@ final class WrapperCheck {
                         + " each database, behind an AbstractRoutingDataSource if needed. A wrapper of a single connection only has"
                         + " to delegate isWrapperFor and unwrap.")
                 .formatted(database.name());
-        if (product.equals("PostgreSQL")) {
+        if (isPostgres) {
             throw new TransactionConfigurationException(problem, action);
         }
-        log.warn(
-                "{}. If it shards or routes statements, its work in distributed transactions fails or is not atomic. {}",
-                problem,
-                action);
+        problems.report(JoinedProblem.UNSUPPORTED_WRAPPER, problem, action);
     }
 }

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
@@ -8,8 +8,6 @@ import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -19,10 +17,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class AutoCommittedSql implements ConnectionWork {
 
-    private static final Log logger = LogFactory.getLog(AutoCommittedSql.class);
-
     private final ThreadTransaction distributed;
-    private final StrictMode warnings;
+
     private Origin origin = Origin.NONE;
     private boolean isCommitting;
 
@@ -33,9 +29,8 @@ final class AutoCommittedSql implements ConnectionWork {
         APPLICATION
     }
 
-    AutoCommittedSql(ThreadTransaction distributed, StrictMode warnings) {
+    AutoCommittedSql(ThreadTransaction distributed) {
         this.distributed = distributed;
-        this.warnings = warnings;
     }
 
     @Override
@@ -53,28 +48,23 @@ final class AutoCommittedSql implements ConnectionWork {
     @Override
     public void ending() {
         inspectSynchronizations();
+        if (origin == Origin.APPLICATION && distributed.transaction() instanceof IncomingCall) {
+            distributed.problems().reportAtCommit(LocalProblem.CALL_WITHOUT_TRANSACTION);
+        }
     }
 
     /** An incoming call without branches never learns the outcome, so it warns at its vote. */
     @Override
     public void ended() {
-        if (origin != Origin.APPLICATION) {
-            return;
-        }
         Transaction transaction = distributed.transaction();
-        if (transaction instanceof IncomingCall) {
-            warnings.report(
-                    logger,
-                    "An incoming call ran SQL outside any @Transactional method. Its writes commit at once, and stay if the caller rolls back.",
-                    "Make writes a TCC participant, or set distlock.txn.services so that all SQL joins the transaction. Mark reads"
-                            + " @Transactional(readOnly = true).");
-        } else if (!isCommitting || transaction.rollbackCause().isPresent()) {
-            warnings.report(
-                    logger,
-                    "Transaction '%s' ran SQL outside any @Transactional method and rolled back. Any writes of that SQL have committed and stay."
-                            .formatted(transaction.options().name()),
-                    "Add @Transactional, with readOnly = true if it only reads, or set distlock.txn.services so that all SQL joins the"
-                            + " transaction.");
+        if (origin == Origin.APPLICATION
+                && !(transaction instanceof IncomingCall)
+                && (!isCommitting || transaction.rollbackCause().isPresent())) {
+            distributed
+                    .problems()
+                    .report(
+                            LocalProblem.SQL_WITHOUT_TRANSACTION,
+                            transaction.options().name());
         }
     }
 

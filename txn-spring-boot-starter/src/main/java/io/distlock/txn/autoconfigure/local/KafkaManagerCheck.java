@@ -1,9 +1,8 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import javax.sql.DataSource;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -15,15 +14,14 @@ import org.springframework.util.ClassUtils;
  */
 public final class KafkaManagerCheck implements SmartInitializingSingleton {
 
-    private static final Log logger = LogFactory.getLog(KafkaManagerCheck.class);
     private static final String KAFKA_MANAGER = "org.springframework.kafka.transaction.KafkaTransactionManager";
 
     private final ListableBeanFactory beans;
-    private final StrictMode strict;
+    private final Problems problems;
 
-    public KafkaManagerCheck(ListableBeanFactory beans, StrictMode strict) {
+    public KafkaManagerCheck(ListableBeanFactory beans, Problems problems) {
         this.beans = beans;
-        this.strict = strict;
+        this.problems = problems;
     }
 
     @Override
@@ -33,12 +31,7 @@ public final class KafkaManagerCheck implements SmartInitializingSingleton {
         if (only != null
                 && ClassUtils.getUserClass(only).getName().equals(KAFKA_MANAGER)
                 && beans.getBeanNamesForType(DataSource.class, true, false).length > 0) {
-            strict.report(
-                    logger,
-                    ("The only transaction manager, '%s', is Kafka's. Database work under @Transactional therefore commits immediately, and"
-                                    + " does not roll back with a distributed transaction.")
-                            .formatted(managers[0]),
-                    "Declare a @Primary JdbcTransactionManager bean, or remove spring.kafka.producer.transaction-id-prefix.");
+            problems.report(LocalProblem.ONLY_KAFKA_MANAGER, managers[0]);
         }
     }
 }

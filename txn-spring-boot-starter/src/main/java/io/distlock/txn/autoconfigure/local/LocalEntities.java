@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure.local;
 
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import java.util.stream.Stream;
-import org.apache.commons.logging.LogFactory;
 import org.hibernate.FlushMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.event.spi.EventSource;
@@ -22,28 +21,13 @@ final class LocalEntities {
                 : () -> {};
     }
 
-    /** Called before the commit of a transaction that only read-only methods have joined. Only a persist or remove asks for a write. */
-    static void discardChanges(LocalTransactionManager manager) {
-        if (HibernateSessions.isPersistenceContext(manager.boundResource()) && OfHibernate.discard(manager)) {
-            manager.lenient()
-                    .report(
-                            LogFactory.getLog(LocalTransactionBranch.class),
-                            "A distributed transaction changes a JPA entity, but all its @Transactional methods are read-only. The change is not stored.",
-                            "To store it, save the entity in a @Transactional method.");
-        }
+    /** Called before the commit of a transaction that only read-only methods have joined. Only a persist or remove asks for a write. Returns whether it has discarded any. */
+    static boolean discardChanges(LocalTransactionManager manager) {
+        return HibernateSessions.isPersistenceContext(manager.boundResource()) && OfHibernate.discard(manager);
     }
 
-    /** Called before a writing method of a JDBC manager runs in the transaction. */
-    static void warnIfLoaded(LocalTransactionManager manager, String jdbcManager) {
-        if (HibernateSessions.isPersistenceContext(manager.boundResource()) && OfHibernate.hasEntities(manager)) {
-            manager.lenient()
-                    .report(
-                            LogFactory.getLog(LocalTransactionBranch.class),
-                            ("A method of '%s' runs after JPA methods of the same distributed transaction. If it changes the row of a loaded"
-                                            + " entity, later JPA methods get the outdated entity, and can overwrite the change.")
-                                    .formatted(jdbcManager),
-                            "Refresh such entities, or set distlock.txn.services so that each method has its own persistence context.");
-        }
+    static boolean hasEntities(LocalTransactionManager manager) {
+        return HibernateSessions.isPersistenceContext(manager.boundResource()) && OfHibernate.hasEntities(manager);
     }
 
     /** Separate, because its classes may be missing. */

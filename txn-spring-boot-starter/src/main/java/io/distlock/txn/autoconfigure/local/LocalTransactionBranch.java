@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.diagnostics.catalog.JtaProblem;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.jdbc.TransactionMark;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.database.CommitFailure;
@@ -26,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,12 +57,12 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     private final ThreadTransaction distributed;
     private final List<DecisionCarrier> carriers;
     private final SharedDataSource shared;
+    private final LocalBranchCheck check;
     private final Map<DecisionCarrier, TransactionMark> marks = new HashMap<>();
     private final Set<TransactionStatus> taking = Collections.newSetFromMap(new IdentityHashMap<>());
     /** For each method that also has {@code @DistributedTransaction}, the status of that, which shares its manual rollback. */
     private final IdentityHashMap<TransactionStatus, TransactionStatus> sameMethod = new IdentityHashMap<>();
 
-    private final IdentityHashMap<TransactionStatus, Integer> branchesAtSavepoint = new IdentityHashMap<>();
     private final Set<TransactionStatus> apart = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /** The branches of other managers that have begun a status on behalf of this one. */
@@ -86,6 +87,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         this.distributed = distributed;
         this.carriers = carriers;
         this.shared = new SharedDataSource(manager, distributed);
+        this.check = new LocalBranchCheck(manager, distributed);
     }
 
     LocalTransactionManager manager() {
@@ -168,9 +170,8 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                                         distributed.transaction().id()));
             default -> {
                 if (real == null && shared.isInUnobservedTransaction()) {
-                    if (!definition.isReadOnly()) {
-                        warnOfUnobservedTransaction();
-                    }
+                    // The end of the enclosing transaction would unbind one that begins here.
+                    check.insideUnobservedTransaction(definition);
                     return manager.delegate().getTransaction(definition);
                 }
                 if (!caller.isJdbc() && !definition.isReadOnly()) {
@@ -179,9 +180,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 boolean isJdbcInJpa = caller.isJdbc() && !manager.isJdbc();
                 if (isJdbcInJpa && taking.isEmpty()) {
                     flush(); // the earlier methods would have committed by now
-                    if (!definition.isReadOnly()) {
-                        LocalEntities.warnIfLoaded(manager, caller.name());
-                    }
+                    check.beforeJdbcMethod(caller.name(), definition);
                 }
                 join(definition);
                 // JPA has no savepoints. A status with a savepoint is ended alike by each manager.
@@ -190,9 +189,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 TransactionStatus status =
                         (isJdbcInJpa && isNested ? caller : manager).delegate().getTransaction(definition);
                 taking.add(status);
-                if (status.hasSavepoint()) {
-                    branchesAtSavepoint.put(status, distributed.branchesWithWork());
-                }
+                check.methodBegun(status);
                 AnnotatedMethod.sharing(definition).ifPresent(outer -> sameMethod.put(status, outer));
                 return status;
             }
@@ -212,12 +209,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 && !own.hasSavepoint()) {
             outer.setRollbackOnly();
         }
-        Integer branchesBefore = branchesAtSavepoint.remove(status);
-        if (branchesBefore != null
-                && (!commit || status.isRollbackOnly())
-                && distributed.branchesWithWork() > branchesBefore) {
-            warnOfRemainingBranches(status);
-        }
+        check.methodEnding(status, commit);
         if (taking.remove(status) && (!commit || status.isRollbackOnly()) && !status.hasSavepoint()) {
             markRolledBack();
         }
@@ -231,29 +223,6 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
             apart.remove(status);
             HibernateSessions.disconnectIdle();
         }
-    }
-
-    private void warnOfRemainingBranches(TransactionStatus nested) {
-        manager.lenient()
-                .report(
-                        LogFactory.getLog(LocalTransactionBranch.class),
-                        ("The NESTED transaction '%s' rolls back, but the participants and services that it called can still commit with '%s'."
-                                        + " A retry then repeats their work, also with @Idempotent.")
-                                .formatted(
-                                        nested.getTransactionName(),
-                                        distributed.transaction().options().name()),
-                        "Let its exception end the distributed transaction, or call them after the NESTED method has returned.");
-    }
-
-    /** The method cannot join, because the end of the enclosing transaction would unbind one that begins here. */
-    private void warnOfUnobservedTransaction() {
-        manager.lenient()
-                .report(
-                        LogFactory.getLog(LocalTransactionBranch.class),
-                        ("A method of '%s' runs inside a transaction whose manager is not a bean, or is excluded."
-                                        + " It commits with that transaction, and stays if the distributed transaction rolls back.")
-                                .formatted(name()),
-                        "Use the bean for both.");
     }
 
     private void join(TransactionDefinition definition) {
@@ -338,10 +307,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     /** The connection of an XA data source has already joined through JTA, and only JTA can commit it. */
     private void requireNoXa() {
         if (distributed.work().takesEntities() && isXa(manager.dataSource())) {
-            throw new IllegalTransactionStateException(
-                    ("Transaction manager '%s' runs local transactions on an XA DataSource, which cannot join a distributed transaction."
-                                    + " Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager")
-                            .formatted(manager.name()));
+            throw JtaProblem.LOCAL_TRANSACTION.rejection(IllegalTransactionStateException::new, manager.name());
         }
     }
 
@@ -356,15 +322,10 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     /** A service that calls itself has begun the transaction too, but on a thread that is not this one. */
     private void requireCoordinated() {
         if (!distributed.isCoordinated()) {
-            throw new IllegalTransactionStateException(
-                    "Local transaction of '%s' cannot be a branch: transaction %s was begun by a caller, which would have to wait for it,"
-                                    .formatted(
-                                            manager.name(),
-                                            distributed.transaction().id())
-                            + " and a local transaction cannot be prepared. Set distlock.txn.services in this service"
-                            + " (or distlock.txn.xa.enabled=true for JTA)."
-                            + " Alternatively, make the work a TCC participant, or use REQUIRES_NEW if it may commit"
-                            + " even when the caller rolls back");
+            throw LocalProblem.IN_INCOMING_CALL.rejection(
+                    IllegalTransactionStateException::new,
+                    manager.name(),
+                    distributed.transaction().id());
         }
     }
 
@@ -377,39 +338,25 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
         if (changed.isEmpty()) {
             return;
         }
-        String problem =
-                ("The routing DataSource of '%s' selects another target for %s, but all local work in a distributed transaction"
-                                + " uses the connection of the first route.")
-                        .formatted(name(), Objects.requireNonNullElse(definition.getName(), "a local transaction"));
-        String remedy = "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true"
-                + " and use a separate DataSource bean for each."
-                + " Use REQUIRES_NEW for reads and for work that may commit independently.";
+        String method = Objects.requireNonNullElse(definition.getName(), "a local transaction");
         if (definition.isReadOnly()
                 || definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_SUPPORTS
                 || !taking.isEmpty()) {
-            manager.strict().report(LogFactory.getLog(LocalTransactionBranch.class), problem, remedy);
+            check.routeIgnored(method);
         } else if (!first.hasSameDatabase(changed.get())) {
-            throw new IllegalTransactionStateException(problem + " " + remedy);
+            throw LocalProblem.SECOND_ROUTE.rejection(IllegalTransactionStateException::new, name(), method);
         }
     }
 
     private void requireOnlyOne() {
         for (JoinedResource other : distributed.joined()) {
             if (other instanceof LocalTransactionBranch local && local.isBranch) {
-                throw new IllegalTransactionStateException(
-                        "Transaction '%s' (%s) has local work of '%s' already and cannot have that of '%s' too: two plain databases"
-                                        .formatted(
-                                                distributed
-                                                        .transaction()
-                                                        .options()
-                                                        .name(),
-                                                distributed.transaction().id(),
-                                                local.name(),
-                                                name())
-                                + " cannot commit as one. Set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA)."
-                                + " Alternatively, make one of them"
-                                + " a TCC participant, keep both in one database, or use REQUIRES_NEW for one"
-                                + " if it may commit without the other");
+                throw LocalProblem.SECOND_DATABASE.rejection(
+                        IllegalTransactionStateException::new,
+                        distributed.transaction().options().name(),
+                        distributed.transaction().id(),
+                        local.name(),
+                        name());
             }
         }
     }
@@ -503,19 +450,13 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
     /** Code that only reads may ignore an error, so a transaction that an error has ended only warns. */
     private void commitWithoutBranch(boolean isRollbackOnly) {
         if (isRollbackOnly || refusal().isPresent()) {
-            manager.lenient()
-                    .report(
-                            LogFactory.getLog(LocalTransactionBranch.class),
-                            ("The local transaction that a read-only method of '%s' began has ended early, and '%s' continues."
-                                            + " Writes outside @Transactional methods are lost.")
-                                    .formatted(
-                                            name(),
-                                            distributed.transaction().options().name()),
-                            "Write in @Transactional methods, and do not ignore SQL errors.");
+            check.endedEarly();
             rollback();
             return;
         }
-        LocalEntities.discardChanges(manager);
+        if (LocalEntities.discardChanges(manager)) {
+            check.changesDiscarded();
+        }
         try {
             end(true);
         } catch (RuntimeException e) {
@@ -581,12 +522,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
 
     private LocalResult commitDecision() {
         if (exposed == null) {
-            manager.lenient()
-                    .report(
-                            LogFactory.getLog(LocalTransactionBranch.class),
-                            "Transaction manager '%s' does not expose its JDBC connection, so the decision is not stored with its work and a crash can split a transaction."
-                                    .formatted(name()),
-                            "Set a JpaVendorAdapter on the entity manager factory.");
+            check.connectionHidden();
             return commitReal();
         }
         Connection connection = DataSourceUtils.getConnection(manager.dataSource());

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.database.JoinedWorkLimit;
 import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
@@ -23,7 +22,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * @param name of its bean
  * @param limit of how much of its work may be in distributed transactions at once
- * @param lenient for problems that only warn, also in strict mode
  */
 record LocalTransactionManager(
         String name,
@@ -31,9 +29,7 @@ record LocalTransactionManager(
         DataSource dataSource,
         JoinedWorkLimit limit,
         Supplier<LockWaitLimit> lockWait,
-        ReplicationCheck replication,
-        StrictMode strict,
-        StrictMode lenient) {
+        ReplicationCheck replication) {
 
     /** Whether it manages nothing but a JDBC connection. */
     boolean isJdbc() {

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.local;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.database.ReplicationCheck;
@@ -13,8 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.context.EnvironmentAware;
-import org.springframework.core.env.Environment;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /**
@@ -22,7 +20,7 @@ import org.springframework.transaction.PlatformTransactionManager;
  * distributed ones. The proxy has the interfaces of the manager and not its class, whose methods that matter are final: inject it
  * as {@code PlatformTransactionManager}. Thread-safe.
  */
-public final class LocalTransactionProxies implements BeanPostProcessor, EnvironmentAware {
+public final class LocalTransactionProxies implements BeanPostProcessor {
 
     private static final Logger log = LoggerFactory.getLogger(LocalTransactionProxies.class);
 
@@ -30,7 +28,7 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
     private final Supplier<List<DecisionCarrier>> carriers;
     private final Supplier<LockWaitLimit> lockWait;
     private final PoolLimits limits;
-    private volatile StrictMode strict = new StrictMode(false);
+    private final Problems problems;
 
     /**
      * @param included whether the manager of this bean name may join
@@ -41,16 +39,13 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
             Predicate<String> included,
             Supplier<List<DecisionCarrier>> carriers,
             Supplier<LockWaitLimit> lockWait,
-            PoolLimits limits) {
+            PoolLimits limits,
+            Problems problems) {
+        this.problems = problems;
         this.limits = limits;
         this.included = included;
         this.carriers = carriers;
         this.lockWait = lockWait;
-    }
-
-    @Override
-    public void setEnvironment(Environment environment) {
-        strict = StrictMode.of(environment);
     }
 
     @Override
@@ -71,9 +66,7 @@ public final class LocalTransactionProxies implements BeanPostProcessor, Environ
                                     dataSource,
                                     limits.of(dataSource),
                                     lockWait,
-                                    new ReplicationCheck(beanName, dataSource),
-                                    strict,
-                                    new StrictMode(false)),
+                                    new ReplicationCheck(beanName, dataSource, problems)),
                             carriers));
                     return proxy.getProxy(manager.getClass().getClassLoader());
                 })

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.local;
 
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.List;
@@ -71,9 +72,7 @@ final class SharedDataSource {
     /** The rollback to a JDBC savepoint would leave the changes of a JPA method in the persistence context. */
     void requireNoSavepoint() {
         if (others().stream().anyMatch(other -> other.manager().isJdbc() && other.hasSavepointInOther())) {
-            throw new NestedTransactionNotSupportedException(
-                    "A writing method of '%s' cannot run inside a NESTED method of a JDBC manager"
-                            .formatted(manager.name()));
+            throw LocalProblem.JPA_INSIDE_NESTED.rejection(NestedTransactionNotSupportedException::new, manager.name());
         }
     }
 

@@ -6,6 +6,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.synchronization.DetachedCallbacks;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.engine.TransactionProblems;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,9 @@ final class DeferredAfterCompletion {
         if (late.isEmpty()) {
             return;
         }
-        List<TransactionSynchronization> detached =
-                DetachedCallbacks.of(late).leaveThread().forRegistration();
+        List<TransactionSynchronization> detached = DetachedCallbacks.of(late, TransactionProblems.of(transaction))
+                .leaveThread()
+                .forRegistration();
         Iterator<TransactionSynchronization> next = detached.iterator();
         Synchronizations.replace(all.stream()
                 .map(synchronization -> canBeLate(synchronization) ? new OnlyAfterCommit(next.next()) : synchronization)

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.manager;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
@@ -44,17 +45,17 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     private final transient TransactionEngines engines;
     private final transient Duration timeout;
-    private final transient StrictMode strict;
-    private final transient StrictMode lenient = new StrictMode(false);
+    private final transient Problems problems;
+
     private final transient ConnectionMode mode;
 
     /** @param timeout of transactions that set none */
     public DistributedTransactionManager(
-            TransactionEngines engines, Duration timeout, StrictMode strict, ConnectionMode mode) {
+            TransactionEngines engines, Duration timeout, Problems problems, ConnectionMode mode) {
         this.mode = mode;
         this.engines = engines;
         this.timeout = timeout;
-        this.strict = strict;
+        this.problems = problems;
         setTransactionSynchronization(SYNCHRONIZATION_ALWAYS);
     }
 
@@ -70,15 +71,13 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         ThreadTransaction.current().ifPresent(current -> {
             String wanted = engines.nameOf(attribute.log());
             if (!current.engine().name().equals(wanted)) {
-                throw new IllegalTransactionStateException(
-                        "'%s' asks for decision log '%s', but would join transaction '%s' (%s), whose log is '%s'; give both the"
-                                        .formatted(
-                                                attribute.getName(),
-                                                wanted,
-                                                current.transaction().options().name(),
-                                                current.transaction().id(),
-                                                current.engine().name())
-                                + " same log, or use REQUIRES_NEW");
+                throw TransactionProblem.OTHER_DECISION_LOG.rejection(
+                        IllegalTransactionStateException::new,
+                        String.valueOf(attribute.getName()),
+                        wanted,
+                        current.transaction().options().name(),
+                        current.transaction().id(),
+                        current.engine().name());
             }
         });
     }
@@ -127,8 +126,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     @Override
     protected void doBegin(Object transaction, TransactionDefinition definition) {
         if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED) {
-            throw new NestedTransactionNotSupportedException(
-                    "A distributed transaction cannot be nested: a prepared branch cannot be undone in part");
+            throw TransactionProblem.NESTED.rejection(NestedTransactionNotSupportedException::new);
         }
         TransactionObject object = (TransactionObject) transaction;
         // The work of a @Transactional test stays in the test's transaction, as it does without the annotation.
@@ -151,16 +149,15 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (isInWritingLocal) {
             boolean isIntended = mode.canNestInLocalTransaction()
                     && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
-            (isIntended ? lenient : strict)
-                    .report(
-                            logger,
-                            ("Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the"
-                                            + " changes of the other, each needs a connection, and they deadlock if both change one row.")
-                                    .formatted(options.name()),
-                            TestTransactions.isActive()
-                                    ? "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
-                                            + " the test's @Transactional with @AutoConfigureTestTransactions."
-                                    : "Put @DistributedTransaction on the outer method instead.");
+            problems.report(
+                    isIntended
+                            ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
+                            : TransactionProblem.INSIDE_LOCAL_TRANSACTION,
+                    options.name(),
+                    TestTransactions.isActive()
+                            ? "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
+                                    + " the test's @Transactional with @AutoConfigureTestTransactions."
+                            : "Put @DistributedTransaction on the outer method instead.");
         }
         try {
             return ThreadTransaction.begin(engines.engine(log), options);

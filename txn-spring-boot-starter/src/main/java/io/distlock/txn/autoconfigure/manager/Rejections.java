@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import io.distlock.diagnostics.Rejection;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.remote.RemoteCallException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -16,29 +16,16 @@ public final class Rejections {
 
     private static final int CAUSES_MAX = 20;
     private static final String MISSING_PARENT = "23503";
-    private static final List<String> OWN_CODE = List.of("io.distlock.txn.", "io.distlock.spring.");
-
-    /** These only record that the application has failed. */
-    private static final List<String> BOOKKEEPING = List.of(
-            ".IncomingTransaction",
-            ".DistributedTransactionManager",
-            ".OutgoingCall",
-            ".BranchCall",
-            ".JoinedScope",
-            ".XaTransaction");
 
     private Rejections() {}
 
-    /** Keeps the reason for the vote, if distlock raised the root cause of the failure . */
+    /** Keeps the reason for the vote, if the root cause of the failure carries a problem. */
     public static void record(AdoptingTransaction call, Throwable failure) {
         Throwable root = failure;
         for (int depth = 0; depth < CAUSES_MAX && root.getCause() != null; depth++) {
             root = root.getCause();
         }
-        StackTraceElement[] stack = root.getStackTrace();
-        String origin = stack.length == 0 ? "" : stack[0].getClassName();
-        if (OWN_CODE.stream().anyMatch(origin::startsWith)
-                && BOOKKEEPING.stream().noneMatch(origin::endsWith)) {
+        if (Rejection.problemOf(root).isPresent()) {
             call.writes().rejected(Objects.requireNonNullElse(root.getMessage(), root.toString()));
         } else if (root instanceof SQLException sql
                 && MISSING_PARENT.equals(sql.getSQLState())

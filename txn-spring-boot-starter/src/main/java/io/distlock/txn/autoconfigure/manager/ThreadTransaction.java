@@ -7,6 +7,7 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.engine.TransactionProblems;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class ThreadTransaction {
     /** Binds a transaction to this thread that somebody else coordinates. */
     static ThreadTransaction join(RunningEngine engine, Transaction transaction) {
         ThreadTransaction joined = new ThreadTransaction(engine, transaction, false);
+        joined.problems().reportTo(engine.problems());
         joined.bind();
         return joined;
     }
@@ -78,6 +80,10 @@ public final class ThreadTransaction {
 
     public Transaction transaction() {
         return transaction;
+    }
+
+    public TransactionProblems problems() {
+        return TransactionProblems.of(transaction);
     }
 
     /** Whether the engine decides on it, and not a coordinator in another service. */
@@ -193,6 +199,9 @@ public final class ThreadTransaction {
         Outcome outcome = commit ? transaction.commit() : transaction.rollback();
         if (outcome instanceof Outcome.Committed) {
             joined().forEach(JoinedResource::committed);
+        }
+        if (!(outcome instanceof Outcome.Committed)) {
+            problems().countRejections();
         }
         joined().forEach(JoinedResource::ended);
         return outcome;

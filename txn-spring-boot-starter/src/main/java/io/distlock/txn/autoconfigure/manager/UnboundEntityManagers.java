@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import java.util.List;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -22,10 +23,8 @@ public final class UnboundEntityManagers {
      */
     public static void requireNone(List<TransactionSynchronization> synchronizations, String name) {
         if (synchronizations.stream().map(SynchronizationKind::of).anyMatch(SynchronizationKind::isOrm)) {
-            throw new IllegalTransactionStateException(
-                    "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;"
-                                    .formatted(name)
-                            + " move it into a method with @Transactional, also where it only reads");
+            throw TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.rejection(
+                    IllegalTransactionStateException::new, name);
         }
     }
 }

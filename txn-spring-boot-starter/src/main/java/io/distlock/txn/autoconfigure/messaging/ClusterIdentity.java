@@ -1,14 +1,12 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.StoredMessage;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterIdentity {
 
-    private static final Log logger = LogFactory.getLog(ClusterIdentity.class);
     private static final int NAME_LENGTH_MAX = 200;
 
     private final String kind;
     private final String hint;
-    private final Set<List<String>> reported = ConcurrentHashMap.newKeySet();
+    private final Problems problems;
     private volatile @Nullable String name;
 
     /** @param hint ends the warning */
-    ClusterIdentity(String kind, String hint) {
+    ClusterIdentity(String kind, String hint, Problems problems) {
+        this.problems = problems;
         this.kind = kind;
         this.hint = hint;
     }
@@ -50,18 +48,15 @@ final class ClusterIdentity {
     void checkDelivered(StoredMessage message) {
         String own = name;
         String intended = message.fields().get(StoredMessage.CLUSTER);
-        if (own != null && intended != null && !own.equals(intended) && reported.add(List.of(intended, own))) {
-            logger.warn(
-                    ("Message %s of template '%s' was stored for %s '%s', but this instance has delivered it to '%s'. Instances with the"
-                                    + " same spring.application.name and database deliver each other's messages. Unless you are migrating"
-                                    + " the broker, connect them to the same one, or give them different names or databases.%s")
-                            .formatted(
-                                    Printable.of(message.id(), NAME_LENGTH_MAX),
-                                    Printable.of(message.template()),
-                                    kind,
-                                    Printable.of(intended, NAME_LENGTH_MAX),
-                                    Printable.of(own, NAME_LENGTH_MAX),
-                                    hint));
+        if (own != null && intended != null && !own.equals(intended)) {
+            problems.report(
+                    MessageProblem.OTHER_CLUSTER,
+                    new Detail(Printable.of(message.id(), NAME_LENGTH_MAX)),
+                    new Detail(Printable.of(message.template())),
+                    kind,
+                    Printable.of(intended, NAME_LENGTH_MAX),
+                    Printable.of(own, NAME_LENGTH_MAX),
+                    hint);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.concurrent.DaemonThreads;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,10 @@ record ConnectionOpener(@Nullable ClassLoader classLoader) implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        Thread thread = new Thread(null, task, "distlock-txn-messages-producer", 0, false);
-        thread.setContextClassLoader(classLoader);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.named("distlock-txn-messages-producer")
+                .withoutThreadLocals()
+                .withClassLoader(classLoader)
+                .newThread(task)
+                .start();
     }
 }

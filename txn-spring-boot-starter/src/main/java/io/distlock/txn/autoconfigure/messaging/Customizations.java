@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -58,12 +60,9 @@ final class Customizations {
         return found;
     }
 
-    static void warnOfSkipped(String template, Set<String> skipped, String replacement) {
+    static void warnOfSkipped(Problems problems, String template, Set<String> skipped, String replacement) {
         if (!skipped.isEmpty()) {
-            logger.warn(
-                    ("Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s."
-                                    + " If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()")
-                            .formatted(template, String.join(", ", skipped), replacement));
+            problems.report(MessageProblem.CUSTOMIZATION_SKIPPED, template, String.join(", ", skipped), replacement);
         }
     }
 

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
@@ -42,7 +43,7 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
     KafkaBroker(ConfigurableListableBeanFactory beans, boolean isOrdered) {
         this.templates = new Templates<>(KafkaTemplate.class, beans);
         this.beans = beans;
-        this.warnings = new KafkaWarnings(isOrdered);
+        this.warnings = new KafkaWarnings(isOrdered, ApplicationProblems.of(beans));
     }
 
     @Override
@@ -119,7 +120,9 @@ final class KafkaBroker implements MessageBroker<KafkaMessage>, AutoCloseable {
 
     private KafkaSender senderOf(ProducerFactory<?, ?> factory) {
         return senders.computeIfAbsent(
-                factory, key -> new KafkaSender(key, new ConnectionOpener(beans.getBeanClassLoader())));
+                factory,
+                key -> new KafkaSender(
+                        key, new ConnectionOpener(beans.getBeanClassLoader()), ApplicationProblems.of(beans)));
     }
 
     private static ProducerRecord<Object, Object> record(

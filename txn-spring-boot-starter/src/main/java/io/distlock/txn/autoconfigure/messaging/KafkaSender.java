@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import io.distlock.txn.messaging.StoredMessage;
 import java.time.Duration;
@@ -59,18 +60,20 @@ final class KafkaSender implements AutoCloseable {
     private final BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers;
     private final Executor opener;
     private final ReentrantLock lock = new ReentrantLock();
-    private final ClusterIdentity cluster = new ClusterIdentity("Kafka cluster", "");
+    private final ClusterIdentity cluster;
     private volatile @Nullable Session session;
 
-    KafkaSender(ProducerFactory<?, ?> original, Executor opener) {
-        this(original, (config, bytes) -> new KafkaProducer<>(config, bytes, bytes), opener);
+    KafkaSender(ProducerFactory<?, ?> original, Executor opener, Problems problems) {
+        this(original, (config, bytes) -> new KafkaProducer<>(config, bytes, bytes), opener, problems);
     }
 
     /** @param opener creates the producers, which can wait for a name server or a login */
     KafkaSender(
             ProducerFactory<?, ?> original,
             BiFunction<Map<String, Object>, ByteArraySerializer, Producer<byte[], byte[]>> producers,
-            Executor opener) {
+            Executor opener,
+            Problems problems) {
+        this.cluster = new ClusterIdentity("Kafka cluster", "", problems);
         this.original = original;
         this.producers = producers;
         this.opener = opener;

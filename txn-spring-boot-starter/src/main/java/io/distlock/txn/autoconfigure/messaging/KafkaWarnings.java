@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.springframework.kafka.core.KafkaTemplate;
@@ -16,7 +16,6 @@ import org.springframework.kafka.core.RoutingKafkaTemplate;
 /** Warns once per template of what its messages skip, and of settings that defeat their order. Thread-safe. */
 final class KafkaWarnings {
 
-    private static final Log logger = LogFactory.getLog(KafkaWarnings.class);
     private static final Set<String> TEMPLATE_METHODS = Set.of("send", "doSend", "getTheProducer");
     private static final Set<String> FACTORY_METHODS = Set.of(
             "createProducer",
@@ -27,17 +26,18 @@ final class KafkaWarnings {
 
     private final boolean isOrdered;
     private final Set<Route> inspected = ConcurrentHashMap.newKeySet();
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final Problems problems;
 
     /** A routing template has several factories. */
     private record Route(String template, ProducerFactory<?, ?> factory) {}
 
-    KafkaWarnings(boolean isOrdered) {
+    KafkaWarnings(boolean isOrdered, Problems problems) {
+        this.problems = problems;
         this.isOrdered = isOrdered;
     }
 
     void checkCustomizations(String name, KafkaTemplate<?, ?> template, ProducerFactory<?, ?> factory) {
-        if (!inspected.add(new Route(name, factory))) {
+        if (inspected.contains(new Route(name, factory))) {
             return;
         }
         Set<String> methods = new HashSet<>(TEMPLATE_METHODS);
@@ -50,7 +50,8 @@ final class KafkaWarnings {
             skipped.add("the post processors of its producer factory");
         }
         Customizations.warnOfSkipped(
-                name, skipped, "a ProducerInterceptor or the configuration properties of the factory");
+                problems, name, skipped, "a ProducerInterceptor or the configuration properties of the factory");
+        inspected.add(new Route(name, factory));
     }
 
     /** Only warns, because overriding these settings would move records to other partitions, or need another permission. */
@@ -83,12 +84,8 @@ final class KafkaWarnings {
     }
 
     private void warnOfOrder(String name, String setting, String effect) {
-        if (logged.add(name + "/" + setting)) {
-            logger.warn(
-                    ("distlock.txn.messages.ordered is true, but the messages of KafkaTemplate '%s' can lose their order, because %s %s."
-                                    + " Remove that setting, or name a template without it with withTemplate()")
-                            .formatted(name, setting, effect));
-        }
+
+        problems.report(MessageProblem.ORDER_NOT_KEPT, name, setting, effect);
     }
 
     private static boolean has(Map<String, Object> config, String name, String value) {

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.txn.messaging.LocalMessages;
 import io.distlock.txn.messaging.StoredMessage;
@@ -11,12 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -27,14 +26,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Writes messages in the plain database transaction of the thread. Thread-safe. */
 final class LocalOutbox {
 
-    private static final Log logger = LogFactory.getLog(LocalOutbox.class);
-
     private final MessageDatabase database;
     private final Outbox outbox;
     private final CommitHooks hooks;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final Problems problems;
 
-    LocalOutbox(MessageDatabase database, Outbox outbox, CommitHooks hooks) {
+    LocalOutbox(MessageDatabase database, Outbox outbox, CommitHooks hooks, Problems problems) {
+        this.problems = problems;
         this.database = database;
         this.outbox = outbox;
         this.hooks = hooks;
@@ -141,10 +139,8 @@ final class LocalOutbox {
         // A suspended transaction cannot report its savepoints, so only a message that is written at once follows them.
         completion.awaitsWrite =
                 !hooks.isSuspended(holder) && hooks.beforeCommit(holder, completion, outbox.isOrdered());
-        if (outbox.isOrdered() && !hooks.observes(holder) && !hasWarned.getAndSet(true)) {
-            logger.warn(
-                    "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it"
-                            + " is sent, and not at the commit. Send it after the locks are acquired, or declare the manager as a bean");
+        if (outbox.isOrdered() && !hooks.observes(holder)) {
+            problems.report(MessageProblem.UNOBSERVED_MANAGER);
         }
         TransactionSynchronizationManager.registerSynchronization(completion);
         return completion;
@@ -155,12 +151,10 @@ final class LocalOutbox {
         for (ConnectionHolder holder : holders) {
             locations.add(MessageDatabase.locationOf(holder.getConnection()));
         }
-        return new IllegalStateException(
-                ("The local transaction works in %s, but messages are stored in %s, so they cannot commit together. Set"
-                                + " distlock.txn.messages.data-source to this database, or use distlock.txn.xa.enabled=true for several")
-                        .formatted(
-                                locations.stream().map(String::valueOf).collect(Collectors.joining(" and ")),
-                                database.location()));
+        return MessageProblem.OTHER_DATABASE.rejection(
+                IllegalStateException::new,
+                locations.stream().map(String::valueOf).collect(Collectors.joining(" and ")),
+                database.location());
     }
 
     /** Completes the rows before the commit, and starts the delivery after it. Confined to the thread of its transaction. */

@@ -1,12 +1,14 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.DatabaseInitializers;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.spring.jdbc.ReservedPool;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.tcc.BranchTables;
@@ -21,8 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -33,7 +33,6 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
  */
 final class MessageDatabase implements AutoCloseable {
 
-    private static final Log logger = LogFactory.getLog(MessageDatabase.class);
     private static final String PROPERTY = "distlock.txn.messages.data-source";
     private static final String TABLE = "distlock_txn_branch";
 
@@ -52,7 +51,7 @@ final class MessageDatabase implements AutoCloseable {
     MessageDatabase(
             TransactionalMessagesProperties properties,
             Duration timeout,
-            StrictMode strict,
+            Problems problems,
             ConfigurableListableBeanFactory beans) {
         BeanChoice<DataSource> choice = new BeanChoice<>(DataSource.class, PROPERTY, properties.dataSource(), beans);
         this.name = choice.chosen()
@@ -69,12 +68,8 @@ final class MessageDatabase implements AutoCloseable {
                         .map(pool -> pool.withNetworkTimeout(timeout.plus(NETWORK_MARGIN)));
         this.shared = new DefaultRouteDataSource(application, TABLE);
         if (reserved.isEmpty()) {
-            strict.report(
-                    logger,
-                    ("Transactional messages share the connections of DataSource '%s', which %s. They use the database that background"
-                                    + " threads get, and fail while its pool is exhausted.")
-                            .formatted(name, kind.isVariable() ? kind.description() : "cannot be copied"),
-                    "Set %s to a singleton HikariCP or Druid pool for one database.".formatted(PROPERTY));
+            problems.report(
+                    MessageProblem.SHARED_POOL, name, kind.isVariable() ? kind.description() : "cannot be copied");
         }
     }
 
@@ -96,7 +91,8 @@ final class MessageDatabase implements AutoCloseable {
             MessageSchema.prepare(own(), stored.messages(), tables.initialization());
         }
         if (reserved.isEmpty()) {
-            beans.getBeanProvider(PoolLimits.class).ifAvailable(limits -> limits.leaveRoomForParticipants(application));
+            beans.getBeanProvider(PoolLimits.class)
+                    .ifAvailable(limits -> limits.leaveRoomForParticipants(application, ApplicationProblems.of(beans)));
         }
     }
 

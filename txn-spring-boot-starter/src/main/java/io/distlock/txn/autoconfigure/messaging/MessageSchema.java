@@ -1,18 +1,17 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.SqlDialect;
-import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.autoconfigure.MissingTables;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.autoconfigure.database.TableSetup;
 import io.distlock.txn.messaging.MessageTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 /** Creates the tables of ordered messages if that is configured, and checks that they exist. Stateless. */
@@ -27,14 +26,12 @@ final class MessageSchema {
 
     /** A database that does not answer only fails the startup if the tables are to be created. */
     static void prepare(DataSource dataSource, MessageTable table, SchemaInitialization initialization) {
-        boolean creates = initialization == SchemaInitialization.ALWAYS
-                || (initialization == SchemaInitialization.EMBEDDED
-                        && EmbeddedDatabaseConnection.isEmbedded(dataSource));
+        boolean creates = TableSetup.isWanted(initialization, dataSource);
         String script = SCRIPT.formatted("<platform>");
         try (Connection connection = dataSource.getConnection()) {
             script = SCRIPT.formatted(SqlDialect.of(connection).platform());
             if (creates) {
-                SqlScript.of(SqlScript.read(MessageTable.class, "/" + script)).run(connection);
+                TableSetup.run(SCRIPT, connection);
             }
         } catch (UnsupportedDatabaseException e) {
             throw new TransactionConfigurationException(

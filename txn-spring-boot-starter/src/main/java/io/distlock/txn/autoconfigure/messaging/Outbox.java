@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.messaging.LocalMessages;
@@ -19,7 +21,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
@@ -46,8 +47,15 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
             MessageRelay.Run run, Thread relay, ThreadPoolExecutor senders, ScheduledThreadPoolExecutor monitors) {}
 
     /** @param schema prepares the tables; runs once, before their first use */
-    Outbox(String instance, MessageTables tables, MessageSender sender, Duration retryInterval, Runnable schema) {
+    Outbox(
+            String instance,
+            MessageTables tables,
+            MessageSender sender,
+            Problems problems,
+            Duration retryInterval,
+            Runnable schema) {
         this.relay = new MessageRelay(instance, tables, sender, retryInterval, System::nanoTime, random);
+        relay.reportTo(problems);
         this.participant = new MessageParticipant(tables, relay);
         this.isOrdered = tables.isOrdered();
         this.prepared = SingletonSupplier.of(() -> {
@@ -157,13 +165,8 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
 
     /** The threads do not inherit the thread locals of the request that happens to start them. */
     private static ThreadFactory named(String prefix) {
-        AtomicInteger numbers = new AtomicInteger();
+
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return task -> {
-            Thread thread = new Thread(null, task, prefix + numbers.incrementAndGet(), 0, false);
-            thread.setContextClassLoader(loader);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return DaemonThreads.numbered(prefix).withoutThreadLocals().withClassLoader(loader);
     }
 }

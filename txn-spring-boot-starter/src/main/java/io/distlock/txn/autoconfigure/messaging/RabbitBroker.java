@@ -2,6 +2,10 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.MessageProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.StoredMessage;
@@ -18,8 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageBuilder;
 import org.springframework.amqp.core.MessagePostProcessor;
@@ -37,7 +39,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 /** RabbitMQ, with the converter, post processors and connections of the application's templates. Thread-safe. */
 final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable {
 
-    private static final Log logger = LogFactory.getLog(RabbitBroker.class);
     private static final String BODY = "body";
 
     /** Stored only if false. Releases that predate this field ignore it. */
@@ -62,11 +63,12 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     private final Templates<RabbitTemplate> templates;
     private final ConnectionOpener opener;
     private final Map<ConnectionFactory, RabbitSender> senders = new ConcurrentHashMap<>();
-    private final Set<String> warnedExchanges = ConcurrentHashMap.newKeySet();
+    private final Problems problems;
     private final Set<String> inspectedTemplates = ConcurrentHashMap.newKeySet();
 
     RabbitBroker(ConfigurableListableBeanFactory beans) {
         this.templates = new Templates<>(RabbitTemplate.class, beans);
+        this.problems = ApplicationProblems.of(beans);
         this.opener = new ConnectionOpener(beans.getBeanClassLoader());
     }
 
@@ -92,8 +94,9 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                                     + " Name a template for one broker with withTemplate()")
                             .formatted(name));
         }
-        if (inspectedTemplates.add(name)) {
+        if (!inspectedTemplates.contains(name)) {
             warnOfSkipped(name, template);
+            inspectedTemplates.add(name);
         }
         Message converted = convert(template, message, id, context);
         StoredMessage.requireStorable(message.exchange() + "/" + message.routingKey(), converted.getBody().length);
@@ -127,12 +130,9 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
                             .formatted(Printable.of(exchange), Printable.of(routingKey)));
         }
         sender.cluster().checkDelivered(message);
-        if (!isRouted && warnedExchanges.add(message.template() + "/" + exchange)) {
-            logger.warn(
-                    ("Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages"
-                                    + " count as delivered, because a delayed exchange returns all of them. If it is one, send them with"
-                                    + " withMandatory(false). Otherwise they are lost: bind a queue, or remove the header")
-                            .formatted(Printable.of(exchange), Printable.of(routingKey)));
+        if (!isRouted) {
+            problems.report(
+                    MessageProblem.DELAYED_UNROUTABLE, Printable.of(exchange), new Detail(Printable.of(routingKey)));
         }
     }
 
@@ -152,16 +152,16 @@ final class RabbitBroker implements MessageBroker<RabbitMessage>, AutoCloseable 
     }
 
     private RabbitSender senderOf(ConnectionFactory factory) {
-        return senders.computeIfAbsent(factory, key -> new RabbitSender(key, opener));
+        return senders.computeIfAbsent(factory, key -> new RabbitSender(key, opener, problems));
     }
 
     /** The broker rejects a user ID other than that of the connection, and the instance that delivers can have another one. */
-    private static void warnOfSkipped(String name, RabbitTemplate template) {
+    private void warnOfSkipped(String name, RabbitTemplate template) {
         Set<String> skipped = Customizations.overrides(template, TEMPLATE_METHODS);
         if (Customizations.read(template, "userIdExpression").isPresent()) {
             skipped.add("its userIdExpression");
         }
-        Customizations.warnOfSkipped(name, skipped, "a before-publish post processor");
+        Customizations.warnOfSkipped(problems, name, skipped, "a before-publish post processor");
     }
 
     private static MessagePropertiesConverter propertiesConverterOf(RabbitTemplate template) {

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.messaging;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ReturnListener;
+import io.distlock.diagnostics.Problems;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Deque;
@@ -31,14 +32,15 @@ final class RabbitSender implements AutoCloseable {
 
     private final ConnectionFactory factory;
     private final Executor opener;
-    private final ClusterIdentity cluster = new ClusterIdentity("RabbitMQ cluster and virtual host", UNNAMED_CLUSTER);
+    private final ClusterIdentity cluster;
     private final AtomicBoolean hasConnected = new AtomicBoolean();
 
     /** At most one for each delivery thread. */
     private final Deque<Channel> idle = new ConcurrentLinkedDeque<>();
 
     /** Prefers the publisher connection, so that a resource alarm does not block the application's consumers. */
-    RabbitSender(ConnectionFactory factory, Executor opener) {
+    RabbitSender(ConnectionFactory factory, Executor opener, Problems problems) {
+        this.cluster = new ClusterIdentity("RabbitMQ cluster and virtual host", UNNAMED_CLUSTER, problems);
         this.factory = Objects.requireNonNullElse(factory.getPublisherConnectionFactory(), factory);
         this.opener = opener;
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import io.distlock.txn.tcc.LocalTransactions;
 import java.sql.Connection;
@@ -39,7 +40,7 @@ final class ReadCommittedTransactions implements LocalTransactions {
     private boolean needsStatement(Connection connection) throws SQLException {
         Boolean known = needsStatement;
         if (known == null) {
-            known = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+            known = DatabaseProduct.POSTGRESQL.isBehind(connection)
                     && connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
             needsStatement = known;
         }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.txn.tcc.LocalTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -59,8 +60,7 @@ final class SingleStatements implements LocalTransactions {
         if (known == null) {
             try (Connection connection = dataSource.getConnection()) {
                 known = new Defaults(
-                        connection.getMetaData().getDatabaseProductName().equals("PostgreSQL"),
-                        connection.getTransactionIsolation());
+                        DatabaseProduct.POSTGRESQL.isBehind(connection), connection.getTransactionIsolation());
             }
             defaults = known;
         }

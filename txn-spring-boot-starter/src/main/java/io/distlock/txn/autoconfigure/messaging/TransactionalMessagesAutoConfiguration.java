@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.spring.ProcessName;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.tcc.BranchTables;
 import io.distlock.txn.autoconfigure.tcc.DistributedTransactionTccAutoConfiguration;
@@ -12,6 +12,7 @@ import io.distlock.txn.messaging.TransactionalMessages;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -35,11 +36,8 @@ public final class TransactionalMessagesAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     MessageDatabase transactionalMessagesDatabase(
-            TransactionalMessagesProperties properties,
-            TccProperties tcc,
-            Environment environment,
-            ConfigurableListableBeanFactory beans) {
-        return new MessageDatabase(properties, tcc.statementTimeout(), StrictMode.of(environment), beans);
+            TransactionalMessagesProperties properties, TccProperties tcc, ConfigurableListableBeanFactory beans) {
+        return new MessageDatabase(properties, tcc.statementTimeout(), ApplicationProblems.of(beans), beans);
     }
 
     @Bean
@@ -55,13 +53,15 @@ public final class TransactionalMessagesAutoConfiguration {
             MessageBrokers brokers,
             BranchTables tables,
             TransactionalMessagesProperties properties,
-            Environment environment) {
+            Environment environment,
+            BeanFactory beans) {
         MessageTables stored = database.tables(
                 Outbox.participantName(environment.getProperty("spring.application.name", "")), properties.ordered());
         return new Outbox(
                 ProcessName.of(environment),
                 stored,
                 brokers,
+                ApplicationProblems.of(beans),
                 properties.retryInterval(),
                 () -> database.prepare(tables, stored));
     }
@@ -80,10 +80,11 @@ public final class TransactionalMessagesAutoConfiguration {
             MessageBrokers brokers,
             CommitHooks hooks,
             ObjectProvider<TransactionCoordinator> coordinator,
-            ObjectProvider<ObservationRegistry> observations) {
+            ObjectProvider<ObservationRegistry> observations,
+            BeanFactory beans) {
         return new SpringTransactionalMessages(
                 outbox,
-                new LocalOutbox(database, outbox, hooks),
+                new LocalOutbox(database, outbox, hooks, ApplicationProblems.of(beans)),
                 hooks,
                 new MessageSerializer(
                         brokers, SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))),
@@ -100,7 +101,8 @@ public final class TransactionalMessagesAutoConfiguration {
                 ConfigurableListableBeanFactory beans,
                 TransactionalMessagesProperties properties,
                 Environment environment) {
-            CloudStreamBinder.warnOfJsonSerializer(environment, beans.getBeanClassLoader());
+            CloudStreamBinder.warnOfJsonSerializer(
+                    environment, beans.getBeanClassLoader(), ApplicationProblems.of(beans));
             return new KafkaBroker(beans, properties.ordered());
         }
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SynchronousStandby;
 import java.sql.Connection;
@@ -22,9 +23,9 @@ record WriteSettings(@Nullable String role, boolean commitsDurably) {
                     .formatted(SynchronousStandby.IS_CONFIGURED);
 
     static WriteSettings of(Connection connection) throws SQLException {
-        return switch (connection.getMetaData().getDatabaseProductName()) {
-            case "PostgreSQL" -> query(connection, POSTGRES);
-            case "MySQL", "MariaDB" -> query(connection, "SELECT CURRENT_ROLE(), TRUE");
+        return switch (DatabaseProduct.of(connection)) {
+            case POSTGRESQL -> query(connection, POSTGRES);
+            case MYSQL -> query(connection, "SELECT CURRENT_ROLE(), TRUE");
             default -> new WriteSettings(null, true);
         };
     }

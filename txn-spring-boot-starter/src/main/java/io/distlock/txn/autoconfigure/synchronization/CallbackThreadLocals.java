@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.autoconfigure.synchronization.ThreadLocalScan.Use;
+import io.distlock.txn.engine.TransactionProblems;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -33,15 +34,13 @@ final class CallbackThreadLocals {
 
     private static final Log logger = LogFactory.getLog(CallbackThreadLocals.class);
 
-    /** Reports once for each class, which is scanned only once too. */
-    private static final ClassValue<Scans> SCANS = new ClassValue<>() {
+    /** Each class is scanned only once. */
+    private static final ClassValue<Map<String, Map<Field, Use>>> SCANS = new ClassValue<>() {
         @Override
-        protected Scans computeValue(Class<?> type) {
-            return new Scans(new ConcurrentHashMap<>(), new StrictMode(false));
+        protected Map<String, Map<Field, Use>> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
         }
     };
-
-    private record Scans(Map<String, Map<Field, Use>> byMethods, StrictMode warnings) {}
 
     private final Map<ThreadLocal<@Nullable Object>, @Nullable Object> values = new HashMap<>();
 
@@ -50,10 +49,22 @@ final class CallbackThreadLocals {
     /** With the callback that uses each. */
     private final Map<Field, Class<?>> unsafe = new HashMap<>();
 
-    private CallbackThreadLocals() {}
+    /** Mutable values that a callback in an initiator only reads. They are a problem only if this thread no longer has them when it runs. */
+    private final List<Read> reads = new ArrayList<>();
 
-    static CallbackThreadLocals take(List<TransactionSynchronization> synchronizations) {
-        CallbackThreadLocals taken = new CallbackThreadLocals();
+    private final TransactionProblems problems;
+    private final boolean staysOnThread;
+
+    private record Read(Field field, Class<?> callback, ThreadLocal<?> local, Object value) {}
+
+    private CallbackThreadLocals(TransactionProblems problems, boolean staysOnThread) {
+        this.problems = problems;
+        this.staysOnThread = staysOnThread;
+    }
+
+    static CallbackThreadLocals take(
+            List<TransactionSynchronization> synchronizations, TransactionProblems problems, boolean staysOnThread) {
+        CallbackThreadLocals taken = new CallbackThreadLocals(problems, staysOnThread);
         for (TransactionSynchronization synchronization : synchronizations) {
             try {
                 taken.inspect(synchronization);
@@ -61,12 +72,14 @@ final class CallbackThreadLocals {
                 logger.debug("Cannot inspect " + synchronization.getClass().getName(), e);
             }
         }
-        taken.unsafe.forEach(CallbackThreadLocals::warn);
+        taken.unsafe.forEach((field, callback) ->
+                problems.reportAtCommit(TransactionProblem.CALLBACK_THREAD_LOCAL, describe(field, callback)));
         return taken;
     }
 
     /** Runs a callback with the values, and keeps its changes for the next one. A change of a copy also applies to this thread, unless the request has set another value since. */
     void apply(Runnable callback) {
+        reportMissedReads();
         Map<ThreadLocal<?>, @Nullable Object> given = new HashMap<>(values);
         swap();
         try {
@@ -117,7 +130,9 @@ final class CallbackThreadLocals {
             if (moves || isCopied) {
                 values.put(local, value);
             }
-            if (value != null && !(isCopied && use == Use.READ)) {
+            if (value != null && use == Use.READ && !isCopied && staysOnThread) {
+                reads.add(new Read(field, callback, local, value));
+            } else if (value != null && !(isCopied && use == Use.READ)) {
                 unsafe.put(field, callback);
             }
             if (moves) {
@@ -157,23 +172,18 @@ final class CallbackThreadLocals {
         });
     }
 
-    private static void warn(Field field, Class<?> callback) {
-        SCANS.get(callback)
-                .warnings()
-                .report(
-                        logger,
-                        ("The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly on"
-                                        + " another thread. It can miss that value, or leave it on the first thread.")
-                                .formatted(
-                                        callback.getName(),
-                                        field.getDeclaringClass().getName(),
-                                        field.getName()),
-                        "Pass the value in the callback or its event, and clean up the thread in beforeCompletion.");
+    @SuppressWarnings("ReferenceEquality") // an equal object would not have the changes of the request
+    private void reportMissedReads() {
+        reads.stream().filter(read -> read.local().get() != read.value()).forEach(read -> problems.application()
+                .warn(TransactionProblem.CALLBACK_THREAD_LOCAL, describe(read.field(), read.callback())));
+    }
+
+    private static Object[] describe(Field field, Class<?> callback) {
+        return new Object[] {callback.getName(), field.getDeclaringClass().getName(), field.getName()};
     }
 
     private static Map<Field, Use> scan(Class<?> callback, String methods) {
         return SCANS.get(callback)
-                .byMethods()
                 .computeIfAbsent(
                         methods,
                         any -> ThreadLocalScan.of(

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.synchronization;
 
 import io.distlock.spring.IsolationGuard;
+import io.distlock.txn.engine.TransactionProblems;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,19 +22,27 @@ public final class DetachedCallbacks {
     private final CallbackThreadLocals threadLocals;
     private final Map<Object, Object> resources = new HashMap<>();
 
-    private DetachedCallbacks(List<TransactionSynchronization> synchronizations) {
+    private DetachedCallbacks(
+            List<TransactionSynchronization> synchronizations, TransactionProblems problems, boolean staysOnThread) {
         this.synchronizations = synchronizations;
-        this.threadLocals = CallbackThreadLocals.take(synchronizations);
+        this.threadLocals = CallbackThreadLocals.take(synchronizations, problems, staysOnThread);
     }
 
-    /** Takes the matching after-callbacks from this thread's transaction, which Spring then completes without them. */
-    public static DetachedCallbacks take(Predicate<TransactionSynchronization> filter) {
-        return new DetachedCallbacks(Synchronizations.take(filter.and(Synchronizations::followsOutcome)));
+    /**
+     * Takes the matching after-callbacks from this thread's transaction, which Spring then completes without them.
+     *
+     * @param staysOnThread whether they usually run on this thread, as in an initiator
+     */
+    public static DetachedCallbacks take(
+            Predicate<TransactionSynchronization> filter, TransactionProblems problems, boolean staysOnThread) {
+        return new DetachedCallbacks(
+                Synchronizations.take(filter.and(Synchronizations::followsOutcome)), problems, staysOnThread);
     }
 
     /** For synchronizations that the caller removes from the transaction itself. */
-    public static DetachedCallbacks of(List<TransactionSynchronization> synchronizations) {
-        return new DetachedCallbacks(synchronizations);
+    public static DetachedCallbacks of(
+            List<TransactionSynchronization> synchronizations, TransactionProblems problems) {
+        return new DetachedCallbacks(synchronizations, problems, false);
     }
 
     public boolean isEmpty() {

@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.spi.TransactionParticipant;
@@ -9,8 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks for open branches whose participant this application has not, for example because its method was renamed: nobody ends them, and what
@@ -18,13 +19,13 @@ import org.slf4j.LoggerFactory;
  */
 final class AbandonedBranches implements HealthDetails {
 
-    private static final Logger log = LoggerFactory.getLogger(AbandonedBranches.class);
-
+    private final Problems problems;
     private final BranchTables tables;
     private final TransactionEngines engines;
     private volatile Map<String, Integer> found = Map.of();
 
-    AbandonedBranches(BranchTables tables, TransactionEngines engines) {
+    AbandonedBranches(BranchTables tables, TransactionEngines engines, Problems problems) {
+        this.problems = problems;
         this.tables = tables;
         this.engines = engines;
     }
@@ -38,14 +39,7 @@ final class AbandonedBranches implements HealthDetails {
         Map<String, Integer> now = new TreeMap<>();
         tables.forEach(table -> add(table, known, now, onFailure));
         now.forEach((participant, branches) -> {
-            if (!found.containsKey(participant)) {
-                log.warn(
-                        "{} open branches wait for participant '{}', which this application does not have: they remain open unless"
-                                + " another application uses the same table. If its method, class or application has another name now, add"
-                                + " the old one until they have ended",
-                        branches,
-                        participant);
-            }
+            problems.report(TccProblem.UNKNOWN_PARTICIPANT, new Detail(branches), participant);
         });
         found = Map.copyOf(now);
     }

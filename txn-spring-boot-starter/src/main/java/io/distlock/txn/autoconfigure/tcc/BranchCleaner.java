@@ -1,8 +1,9 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.concurrent.DaemonThreads;
+import io.distlock.diagnostics.BackgroundJob;
 import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.HealthDetails;
-import io.distlock.txn.job.BackgroundJob;
 import io.distlock.txn.tcc.BranchTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,11 +44,8 @@ final class BranchCleaner implements SmartLifecycle, HealthDetails {
         if (tables.isEmpty()) {
             return;
         }
-        ScheduledThreadPoolExecutor started = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread cleaner = new Thread(task, "distlock-txn-cleaner");
-            cleaner.setDaemon(true);
-            return cleaner;
-        });
+        ScheduledThreadPoolExecutor started =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("distlock-txn-cleaner"));
         started.scheduleWithFixedDelay(this::clean, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
         thread = started;
     }

@@ -1,11 +1,10 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import io.distlock.jdbc.SqlDialect;
-import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.autoconfigure.MissingTables;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
+import io.distlock.txn.autoconfigure.database.TableSetup;
 import io.distlock.txn.tcc.BranchTable;
 import io.distlock.txn.tcc.JdbcLocalTransactions;
 import java.sql.Connection;
@@ -13,7 +12,6 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 /** Creates the table of branches where that is wanted, and looks whether it is there. */
@@ -27,9 +25,7 @@ final class BranchSchema {
 
     /** Uses plain connections, because the JTA transaction manager cannot begin a transaction during startup. */
     static void prepare(DataSource dataSource, SchemaInitialization initialization) {
-        if (initialization == SchemaInitialization.ALWAYS
-                || initialization == SchemaInitialization.EMBEDDED
-                        && EmbeddedDatabaseConnection.isEmbedded(dataSource)) {
+        if (TableSetup.isWanted(initialization, dataSource)) {
             create(dataSource);
         }
         try {
@@ -45,9 +41,7 @@ final class BranchSchema {
 
     private static void create(DataSource dataSource) {
         try (Connection connection = dataSource.getConnection()) {
-            String path = "/io/distlock/txn/branch-%s.sql"
-                    .formatted(SqlDialect.of(connection).platform());
-            SqlScript.of(SqlScript.read(BranchTable.class, path)).run(connection);
+            TableSetup.run("io/distlock/txn/branch-%s.sql", connection);
         } catch (UnsupportedDatabaseException e) {
             throw new TransactionConfigurationException(
                     "There is no script for the table of branches: " + e.getMessage(),

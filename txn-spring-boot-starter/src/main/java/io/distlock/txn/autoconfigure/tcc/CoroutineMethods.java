@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
@@ -19,25 +19,25 @@ final class CoroutineMethods {
 
     private CoroutineMethods() {}
 
-    static void check(Class<?> participant, StrictMode strict) {
+    static void check(Class<?> participant, Problems problems) {
         // Kotlin copies the annotations of an open suspend function to a synthetic method.
         for (Method method :
                 ReflectionUtils.getUniqueDeclaredMethods(participant, ReflectionUtils.USER_DECLARED_METHODS)) {
             for (Class<? extends Annotation> phase : PHASES) {
                 if (AnnotatedElementUtils.hasAnnotation(method, phase)) {
-                    check(participant, method, "@" + phase.getSimpleName(), strict);
+                    check(participant, method, "@" + phase.getSimpleName(), problems);
                 }
             }
         }
     }
 
-    private static void check(Class<?> participant, Method method, String annotation, StrictMode strict) {
+    private static void check(Class<?> participant, Method method, String annotation, Problems problems) {
         if (KotlinResults.isSuspending(method)) {
             throw new TransactionConfigurationException(
                     "%s on %s.%s is a suspend function, but a transaction is bound to its thread"
                             .formatted(annotation, participant.getName(), method.getName()),
                     "Make it a blocking function that finishes its work before it returns.");
         }
-        KotlinResults.check(annotation, method, participant, strict);
+        KotlinResults.check(annotation, method, participant, problems);
     }
 }

@@ -1,13 +1,13 @@
 package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.spring.proxy.ProxyBypassCheck;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
-import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -47,16 +47,10 @@ public final class DistributedTransactionTccAutoConfiguration {
     TccBeans tccBeans(
             TccProperties properties,
             DistributedTransactionProperties transactions,
-            Environment environment,
             TccManagers managers,
             ConfigurableListableBeanFactory beans) {
         return new TccBeans(
-                properties
-                        .options()
-                        .withStrict(StrictMode.of(environment).isEnabled())
-                        .withCallTimeout(transactions.participants().timeout()),
-                managers,
-                beans);
+                properties.options().withCallTimeout(transactions.participants().timeout()), managers, beans);
     }
 
     @Bean
@@ -67,8 +61,8 @@ public final class DistributedTransactionTccAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    AbandonedBranches tccAbandonedBranches(BranchTables tables, TransactionEngines engines) {
-        return new AbandonedBranches(tables, engines);
+    AbandonedBranches tccAbandonedBranches(BranchTables tables, TransactionEngines engines, BeanFactory beans) {
+        return new AbandonedBranches(tables, engines, ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -79,8 +73,8 @@ public final class DistributedTransactionTccAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ProxyBypassCheck tccProxyBypassCheck(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new ProxyBypassCheck(new TryAnnotation(), beans, StrictMode.of(environment));
+    static ProxyBypassCheck tccProxyBypassCheck(ConfigurableListableBeanFactory beans) {
+        return new ProxyBypassCheck(new TryAnnotation(), beans, ApplicationProblems.of(beans));
     }
 
     /** Exists before most other beans, so it takes nothing but the environment, and looks up the rest when it is needed. */
@@ -90,13 +84,14 @@ public final class DistributedTransactionTccAutoConfiguration {
     static TccAdvisor tccAdvisor(
             Environment environment,
             ObjectProvider<TccBeans> beans,
-            ObjectProvider<TransactionCoordinator> coordinator) {
+            ObjectProvider<TransactionCoordinator> coordinator,
+            BeanFactory factory) {
         int order = environment.getProperty(
                 "distlock.txn.advisor-order", Integer.class, DistributedTransactionProperties.DEFAULT_ADVISOR_ORDER);
         return new TccAdvisor(
                 order + AFTER_TRANSACTIONS,
                 beans::getObject,
                 coordinator::getObject,
-                new TryCallbacks(ServiceList.atomicity(environment)));
+                new TryCallbacks(ApplicationProblems.of(factory)));
     }
 }

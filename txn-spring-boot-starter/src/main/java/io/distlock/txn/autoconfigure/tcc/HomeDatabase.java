@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -7,7 +10,6 @@ import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +28,12 @@ final class HomeDatabase {
     private final String manager;
     private final DataSource dataSource;
     private final AtomicReference<@Nullable Locations> home = new AtomicReference<>();
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final Problems problems;
 
     private record Locations(DatabaseLocation current, DatabaseLocation branchTable) {}
 
-    private HomeDatabase(String manager, DataSource dataSource) {
+    private HomeDatabase(String manager, DataSource dataSource, Problems problems) {
+        this.problems = problems;
         this.manager = manager;
         this.dataSource = dataSource;
     }
@@ -40,8 +43,8 @@ final class HomeDatabase {
      *
      * @throws TransactionConfigurationException if the DataSource has no database for such a thread
      */
-    static HomeDatabase of(String manager, DataSource dataSource) {
-        HomeDatabase database = new HomeDatabase(manager, dataSource);
+    static HomeDatabase of(String manager, DataSource dataSource, Problems problems) {
+        HomeDatabase database = new HomeDatabase(manager, dataSource, problems);
         try {
             database.locate();
         } catch (LocalTransactionException e) {
@@ -80,19 +83,11 @@ final class HomeDatabase {
             return;
         }
         if (!DatabaseLocation.of(connection, BranchSchema.TABLE).equals(expected.branchTable())) {
-            throw new IllegalStateException(
-                    "A participant cannot work in another database than its confirm and cancel: this thread is routed to %s, theirs to %s. %s"
-                            .formatted(current, expected.current(), advice()));
+            throw TccProblem.OTHER_DATABASE.rejection(
+                    IllegalStateException::new, current, expected.current(), advice());
         }
-        if (warned.compareAndSet(false, true)) {
-            log.warn(
-                    "A participant works in {}, but its confirm and cancel run in {}. Unless they select the schema themselves,"
-                            + " create table {} in each schema. {}",
-                    current,
-                    expected.current(),
-                    BranchSchema.TABLE,
-                    advice());
-        }
+
+        problems.report(TccProblem.OTHER_SCHEMA, new Detail(current), expected.current(), BranchSchema.TABLE, advice());
     }
 
     private String advice() {

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.tcc.TccAnnotations;
@@ -11,8 +13,6 @@ import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
@@ -26,7 +26,6 @@ import org.springframework.util.ReflectionUtils;
 final class RetriedTryAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     private static final long serialVersionUID = 1L;
-    private static final Logger log = LoggerFactory.getLogger(RetriedTryAdvisor.class);
 
     /** The copies of an invocation that retry advice makes share their user attributes. */
     private static final String ATTRIBUTE = TryAttempts.class.getName();
@@ -36,16 +35,13 @@ final class RetriedTryAdvisor extends StaticMethodMatcherPointcutAdvisor {
     }
 
     /** Adds the advisor to a participant that has retried tries, once. */
-    static void addTo(Object bean, Class<?> type, Supplier<TransactionCoordinator> coordinator) {
+    static void addTo(Object bean, Class<?> type, Supplier<TransactionCoordinator> coordinator, Problems problems) {
         if (Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type))
                 .noneMatch(method -> isRetriedTry(type, method))) {
             return;
         }
         if (!(bean instanceof Advised proxy) || proxy.isFrozen() || !has(proxy, TccAdvisor.class)) {
-            log.warn(
-                    "Each retry of a @Try method of {} can be a new branch with another idempotency key, because the bean's proxy is"
-                            + " frozen, opaque or wrapped in another one. Retry inside the method instead",
-                    type.getName());
+            problems.report(TccProblem.RETRY_AS_NEW_BRANCH, type.getName());
         } else if (!has(proxy, RetriedTryAdvisor.class)) {
             proxy.addAdvisor(0, new RetriedTryAdvisor(coordinator));
         }

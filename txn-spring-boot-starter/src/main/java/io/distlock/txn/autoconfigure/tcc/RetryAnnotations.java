@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.Fence;
@@ -8,8 +10,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -17,8 +17,6 @@ import org.springframework.util.ReflectionUtils;
 
 /** Finds the annotations of retry libraries on participants, and reports those that are unsafe. Stateless. */
 final class RetryAnnotations {
-
-    private static final Logger log = LoggerFactory.getLogger(RetryAnnotations.class);
 
     /** Its advice runs before all others. */
     private static final String SPRING = "org.springframework.resilience.annotation.Retryable";
@@ -34,30 +32,30 @@ final class RetryAnnotations {
     }
 
     /** Only warns, also in strict mode: a method that fails before its first write is correct. */
-    static void check(Class<?> type, Fence fence) {
+    static void check(Class<?> type, Fence fence, Problems problems) {
         if (fence != Fence.LOCAL_TX) {
             return;
         }
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             if (TccAnnotations.isTry(type, method) && hasOther(type, method)) {
                 warn(
+                        problems,
                         type,
                         method,
                         "Use @" + SPRING
                                 + " (Spring Boot 4), which gives each attempt a local transaction of its own, or retry in the caller");
             } else if (isPhaseTwo(method) && isRetried(type, method)) {
-                warn(type, method, "Annotate only the @Try method; a failed confirm or cancel is retried anyway");
+                warn(
+                        problems,
+                        type,
+                        method,
+                        "Annotate only the @Try method; a failed confirm or cancel is retried anyway");
             }
         }
     }
 
-    private static void warn(Class<?> type, Method method, String remedy) {
-        log.warn(
-                "The retries of {}.{} run in one local transaction, so the writes of a failed attempt are not rolled back before"
-                        + " the next. {}",
-                type.getName(),
-                method.getName(),
-                remedy);
+    private static void warn(Problems problems, Class<?> type, Method method, String remedy) {
+        problems.report(TccProblem.RETRY_IN_ONE_TRANSACTION, type.getName(), method.getName(), remedy);
     }
 
     private static boolean isPhaseTwo(Method method) {

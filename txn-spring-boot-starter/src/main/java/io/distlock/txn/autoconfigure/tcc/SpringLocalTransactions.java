@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.txn.autoconfigure.database.CommitFailure;
 import io.distlock.txn.autoconfigure.database.ReplicationCheck;
@@ -30,12 +31,16 @@ final class SpringLocalTransactions implements VerifiedTransactions {
 
     /** @param home where all transactions are to be, null if they may be anywhere */
     SpringLocalTransactions(
-            String name, PlatformTransactionManager manager, DataSource dataSource, @Nullable HomeDatabase home) {
+            String name,
+            PlatformTransactionManager manager,
+            DataSource dataSource,
+            @Nullable HomeDatabase home,
+            Problems problems) {
         this.name = name;
         this.manager = manager;
         this.dataSource = dataSource;
         this.home = home;
-        this.replication = new ReplicationCheck(name, dataSource);
+        this.replication = new ReplicationCheck(name, dataSource, problems);
     }
 
     DataSource dataSource() {

@@ -1,10 +1,11 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.tcc.TccAnnotations;
 import io.distlock.txn.tcc.TccBean;
 import io.distlock.txn.tcc.TryAttempts;
@@ -16,7 +17,6 @@ import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -34,7 +34,6 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
     private final transient Supplier<TccBeans> beans;
     private final transient Supplier<? extends TransactionCoordinator> coordinator;
     private final transient TryCallbacks callbacks;
-    private final transient StrictMode lenient = new StrictMode(false);
 
     /** @param order after that of distributed transactions, before that of {@code @Transactional} */
     TccAdvisor(
@@ -85,11 +84,10 @@ final class TccAdvisor extends AbstractPointcutAdvisor implements MethodIntercep
 
     /** Suspending the caller's transaction instead would make such a try wait for the caller's rows. */
     private void warnOfJoinedWrites(Class<?> type, Method method) {
-        lenient.report(
-                LogFactory.getLog(TccAdvisor.class),
-                "@Try method %s.%s has the fence INTENT and writes in its caller's transaction. A rollback undoes those writes, and then calls cancel."
-                        .formatted(type.getName(), method.getName()),
-                "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX.");
+        ThreadTransaction.current()
+                .orElseThrow()
+                .problems()
+                .reportAtCommit(TccProblem.JOINED_WRITES, type.getName(), method.getName());
     }
 
     @SuppressWarnings("NullAway") // arguments may be null

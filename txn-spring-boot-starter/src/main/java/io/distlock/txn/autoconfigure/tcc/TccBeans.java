@@ -1,7 +1,8 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ConfigurationException;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -30,6 +31,7 @@ import org.springframework.util.ReflectionUtils;
 final class TccBeans implements ParticipantSource {
 
     private final TccOptions options;
+    private final Problems problems;
     private final TccManagers managers;
     private final ConfigurableListableBeanFactory beans;
     private final Map<Class<?>, TccBean> known = new ConcurrentHashMap<>();
@@ -38,6 +40,7 @@ final class TccBeans implements ParticipantSource {
         this.options = options;
         this.managers = managers;
         this.beans = beans;
+        this.problems = ApplicationProblems.of(beans);
     }
 
     @Override
@@ -46,9 +49,10 @@ final class TccBeans implements ParticipantSource {
         for (String name : beans.getBeanNamesForAnnotation(TccParticipant.class)) {
             Object bean = beans.getBean(name);
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-            CoroutineMethods.check(type, new StrictMode(options.strict()));
+            CoroutineMethods.check(type, problems);
             requireReachable(type, bean);
-            RetriedTryAdvisor.addTo(bean, type, beans.getBeanProvider(TransactionCoordinator.class)::getObject);
+            RetriedTryAdvisor.addTo(
+                    bean, type, beans.getBeanProvider(TransactionCoordinator.class)::getObject, problems);
             TccBean tcc = make(type, name);
             known.putIfAbsent(type, tcc);
             participants.addAll(tcc.participants());
@@ -70,14 +74,12 @@ final class TccBeans implements ParticipantSource {
     private TccBean make(Class<?> type, String name) {
         TccParticipant annotation = Objects.requireNonNull(
                 AnnotatedElementUtils.findMergedAnnotation(type, TccParticipant.class), type::getName);
-        RetryAnnotations.check(type, annotation.fence());
+        RetryAnnotations.check(type, annotation.fence(), problems);
         EndingTarget target = new EndingTarget(() -> beans.getBean(name));
         DatabaseRouting routing = managers.routing();
         try {
             SpringLocalTransactions transactions = managers.of(annotation.name() + annotation.value());
-            return routing == null
-                    ? TccBean.of(type, target, transactions, options)
-                    : TccBean.of(type, target, transactions, options, routing);
+            return TccBean.of(type, target, transactions, options, routing, problems);
         } catch (ConfigurationException e) {
             throw e;
         } catch (IllegalArgumentException e) {

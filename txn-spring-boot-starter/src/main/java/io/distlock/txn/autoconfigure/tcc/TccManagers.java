@@ -1,8 +1,12 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.BeanChoice;
+import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.jdbc.DatabaseInitializers;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
@@ -94,11 +98,17 @@ final class TccManagers {
                                 .formatted(participant, name),
                         "Set distlock.txn.tcc.transaction-manager, or distlock.txn.tcc.participants.%s.transaction-manager."
                                 .formatted(participant)));
+        Problems problems = ApplicationProblems.of(beans);
         SpringLocalTransactions made = new SpringLocalTransactions(
-                name, manager, dataSource, routing() == null ? HomeDatabase.of(name, dataSource) : null);
+                name,
+                manager,
+                dataSource,
+                routing() == null ? HomeDatabase.of(name, dataSource, problems) : null,
+                problems);
         inEachDatabase(() -> BranchSchema.prepare(dataSource, initialization));
         warnOfSharedTables(dataSource);
-        beans.getBeanProvider(PoolLimits.class).ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource));
+        beans.getBeanProvider(PoolLimits.class)
+                .ifAvailable(limits -> limits.leaveRoomForParticipants(dataSource, problems));
         return made;
     }
 
@@ -122,15 +132,17 @@ final class TccManagers {
                 });
                 Route first = byTable.putIfAbsent(route.table(), route);
                 if (first != null && !first.current().equals(route.current())) {
-                    log.warn(
-                            "The DatabaseRouting keys '{}' and '{}' share one branch table in {}, so another instance can confirm or"
-                                    + " cancel in the wrong schema. Create table {} in each schema",
-                            first.key(),
-                            key,
-                            route.table(),
-                            BranchSchema.TABLE);
+                    ApplicationProblems.of(beans)
+                            .report(
+                                    TccProblem.SHARED_BRANCH_TABLE,
+                                    first.key(),
+                                    key,
+                                    route.table(),
+                                    BranchSchema.TABLE);
                     return;
                 }
+            } catch (ConfigurationException rejected) {
+                throw rejected;
             } catch (Exception e) {
                 log.debug("Cannot locate database '{}'", key, e); // BranchSchema has reported it
             }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.AnnotatedClasses;
 import io.distlock.spring.proxy.Findings;
 import io.distlock.spring.proxy.ProxiedAnnotation;
@@ -48,15 +49,9 @@ final class TryAnnotation implements ProxiedAnnotation {
         MethodFilter annotated = method -> AnnotatedElementUtils.hasAnnotation(method, Try.class);
         for (Method method : MethodIntrospector.selectMethods(beanType, annotated)) {
             if (!TccAnnotations.isParticipant(beanType)) {
-                findings.warn(
-                        method,
-                        "has no effect, because %s is not a participant".formatted(beanType.getName()),
-                        "Add @TccParticipant directly to the class.");
+                findings.report(AnnotationProblem.TRY_WITHOUT_PARTICIPANT, method, beanType.getName());
             } else if (!TccAnnotations.isTry(beanType, method)) {
-                findings.warn(
-                        method,
-                        "has no effect, because it is inherited from a generic method",
-                        "Repeat the annotation on the implementation.");
+                findings.report(AnnotationProblem.TRY_ON_GENERIC_METHOD, method);
             }
         }
     }

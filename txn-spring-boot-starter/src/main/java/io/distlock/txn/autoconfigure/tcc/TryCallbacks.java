@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.tcc.Fence;
@@ -23,11 +24,11 @@ final class TryCallbacks {
 
     private static final Log log = LogFactory.getLog(TryCallbacks.class);
 
-    private final StrictMode strict;
+    private final Problems problems;
     private final Map<Class<?>, Boolean> localFences = new ConcurrentHashMap<>();
 
-    TryCallbacks(StrictMode strict) {
-        this.strict = strict;
+    TryCallbacks(Problems problems) {
+        this.problems = problems;
     }
 
     /** Call after the try has returned and before its local transaction commits, so that strict mode rolls it back. */
@@ -43,12 +44,7 @@ final class TryCallbacks {
                 log.debug("Cannot inspect " + synchronization.getClass().getName(), e);
             }
             if (callback.isPresent() && hasLocalTransaction(type)) {
-                strict.report(
-                        log,
-                        ("@Try method %s.%s registered the transaction callback %s. The callback sees the local commit of the try,"
-                                        + " even if the distributed transaction later rolls back.")
-                                .formatted(type.getName(), method.getName(), callback.get()),
-                        "Publish the event or register the callback in the @Confirm or @Cancel method, or use TransactionalMessages.");
+                problems.report(TccProblem.CALLBACK_IN_TRY, type.getName(), method.getName(), callback.get());
             }
         }
     }

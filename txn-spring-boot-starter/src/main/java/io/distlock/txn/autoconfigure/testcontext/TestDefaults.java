@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.testcontext;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -23,8 +23,7 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
 
-    private static final Log logger = LogFactory.getLog(TestDefaults.class);
-    private static final String SOURCE = "distlockTestDefaults";
+    private static final String SOURCE = ServiceList.TEST_DEFAULTS;
     private static final String HTTP = "distlock.txn.http.enabled";
     private static final String SECRET = "distlock.txn.secret";
     private static final String LOG_TYPE = "distlock.txn.log.type";
@@ -64,10 +63,7 @@ final class TestDefaults implements BeanDefinitionRegistryPostProcessor {
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         if (context.getEnvironment().getPropertySources().contains(SOURCE)
                 && beans.getBeanNamesForType(TransactionEngines.class, false, false).length > 0) {
-            logger.warn(
-                    ("In this test, transactions are neither propagated to other services nor accepted from them. Set %s to test"
-                                    + " with real services.")
-                            .formatted(SECRET));
+            ApplicationProblems.of(beans).report(TransactionProblem.TEST_DEFAULTS);
         }
     }
 

@@ -1,19 +1,16 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.txn.xa.XaTransaction;
 import io.distlock.txn.xa.XaTransactionManager;
 import java.sql.SQLException;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Applies the isolation level of the outermost {@code @Transactional} method of an incoming call. Thread-safe. */
-record CalledMethodIsolation(XaTransactionManager transactions, StrictMode strict) {
-
-    private static final Log logger = LogFactory.getLog(CalledMethodIsolation.class);
+record CalledMethodIsolation(XaTransactionManager transactions, Problems problems) {
 
     void apply(TransactionDefinition definition, String method) {
         XaTransaction transaction = transactions.current().orElseThrow();
@@ -29,11 +26,7 @@ record CalledMethodIsolation(XaTransactionManager transactions, StrictMode stric
             if (!transaction.hasConnections()) {
                 TransactionSynchronizationManager.setCurrentTransactionIsolationLevel(level);
             } else if (!transaction.isIsolatedAt(level)) {
-                strict.report(
-                        logger,
-                        "%s does not get its isolation level, because earlier work of the same incoming call has opened the connection."
-                                .formatted(method),
-                        "Declare the level on a method that encloses all database work of the call, or in spring.datasource.hikari.transaction-isolation.");
+                problems.report(JtaProblem.ISOLATION_IGNORED, method);
             }
         } catch (SQLException e) {
             throw new CannotCreateTransactionException("Cannot check the isolation level for " + method, e);

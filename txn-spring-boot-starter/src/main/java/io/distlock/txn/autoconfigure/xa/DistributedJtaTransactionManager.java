@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.txn.autoconfigure.manager.AnnotatedMethod;
@@ -57,11 +58,11 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
             XaTransactionManager transactions,
             Duration timeout,
             Supplier<Optional<DataSource>> dataSource,
-            StrictMode strict) {
+            Problems problems) {
         super(new XaUserTransaction(transactions), transactions);
         setTransactionSynchronizationRegistry(new XaSynchronizationRegistry(transactions));
         this.transactions = transactions;
-        this.isolation = new CalledMethodIsolation(transactions, strict);
+        this.isolation = new CalledMethodIsolation(transactions, problems);
         this.timeout = timeout;
         this.dataSource = dataSource;
     }
@@ -81,14 +82,12 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
             throws NotSupportedException, SystemException {
         if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED
                 && IncomingCall.current().isPresent()) {
-            throw new NestedTransactionNotSupportedException(
-                    "%s declares propagation NESTED, which an incoming call of a distributed transaction does not support. Use REQUIRED"
-                            .formatted(name(definition)));
+            throw JtaProblem.NESTED_IN_INCOMING_CALL.rejection(
+                    NestedTransactionNotSupportedException::new, name(definition));
         }
         if (definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED
                 && ThreadTransaction.current().isPresent()) {
-            throw new NestedTransactionNotSupportedException(
-                    NestedMethodCheck.problem(name(definition)) + " " + NestedMethodCheck.REMEDY);
+            throw JtaProblem.NESTED_CALL.rejection(NestedTransactionNotSupportedException::new, name(definition));
         }
         transactions.begin(TransactionOptions.of(name(definition))
                 .withTimeout(timeoutOf(definition).orElse(timeout)));

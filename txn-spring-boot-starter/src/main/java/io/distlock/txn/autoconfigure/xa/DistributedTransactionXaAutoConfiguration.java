@@ -1,13 +1,12 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.spring.BeanChoice;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
-import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
@@ -66,11 +65,10 @@ public final class DistributedTransactionXaAutoConfiguration {
     XaTransactionManager jtaTransactionManagerOfEngines(
             TransactionEngines engines,
             DistributedTransactionProperties properties,
-            ConfigurableListableBeanFactory beans,
-            Environment environment) {
+            ConfigurableListableBeanFactory beans) {
         return new XaTransactionManager(
                 new SpringTransactionContext(
-                        engines, new LockWaitLimit(properties.lockWait()), beans, ServiceList.atomicity(environment)),
+                        engines, new LockWaitLimit(properties.lockWait()), beans, ApplicationProblems.of(beans)),
                 TransactionOptions.of("UserTransaction").withTimeout(properties.timeout()));
     }
 
@@ -91,12 +89,11 @@ public final class DistributedTransactionXaAutoConfiguration {
     JtaTransactionManager transactionManager(
             XaTransactionManager transactions,
             DistributedTransactionProperties properties,
-            ConfigurableListableBeanFactory beans,
-            Environment environment) {
+            ConfigurableListableBeanFactory beans) {
         SpringInternals.verify("JTA");
         JtaInternals.check();
         return new DistributedJtaTransactionManager(
-                transactions, properties.timeout(), primaryDataSource(beans), ServiceList.atomicity(environment));
+                transactions, properties.timeout(), primaryDataSource(beans), ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -105,11 +102,10 @@ public final class DistributedTransactionXaAutoConfiguration {
         return new JtaManagerCustomization(beans);
     }
 
-    /** Such a manager works outside distributed transactions, so released settings only warn. */
+    /** Such a manager works outside distributed transactions, so only a list of services rejects it. */
     @Bean
-    OwnManagerCheck xaOwnManagerCheck(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new OwnManagerCheck(
-                beans, ServiceList.areListed(environment) ? ServiceList.atomicity(environment) : new StrictMode(false));
+    OwnManagerCheck xaOwnManagerCheck(ConfigurableListableBeanFactory beans) {
+        return new OwnManagerCheck(beans, ApplicationProblems.of(beans));
     }
 
     @Bean
@@ -163,6 +159,7 @@ public final class DistributedTransactionXaAutoConfiguration {
                 resources,
                 engines,
                 (bean, log) -> beans.getBean(bean) instanceof EnlistingDataSource ours && ours.carriesDecisionsOf(log),
-                environment);
+                environment,
+                ApplicationProblems.of(beans));
     }
 }

@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.JtaProblem;
 import jakarta.persistence.EntityManager;
 import java.io.Serial;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
-import org.apache.commons.logging.LogFactory;
 import org.hibernate.FlushMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -18,11 +18,11 @@ import org.springframework.orm.jpa.EntityManagerProxy;
  */
 final class HibernateFlushing {
 
-    private final StrictMode strict;
+    private final Problems problems;
     private final IdentityHashMap<SessionImplementor, FlushMode> paused = new IdentityHashMap<>();
 
-    HibernateFlushing(StrictMode strict) {
-        this.strict = strict;
+    HibernateFlushing(Problems problems) {
+        this.problems = problems;
     }
 
     void pause(EntityManager manager) {
@@ -43,7 +43,7 @@ final class HibernateFlushing {
         paused.forEach((session, mode) -> {
             if (session.isOpenOrWaitingForAutoClose() && mayHaveQueuedActions(session)) {
                 session.setHibernateFlushMode(mode);
-                session.addEventListeners(new ChangeListener(strict));
+                session.addEventListeners(new ChangeListener(problems));
             }
         });
         usedOutsideMethods.forEach(this::reportChanges);
@@ -51,7 +51,7 @@ final class HibernateFlushing {
 
     /** Reports the modified entities that later flushes find. */
     void reportChanges(EntityManager manager) {
-        sessionOf(manager).ifPresent(session -> session.addEventListeners(new ChangeListener(strict)));
+        sessionOf(manager).ifPresent(session -> session.addEventListeners(new ChangeListener(problems)));
     }
 
     @SuppressWarnings("removal") // isDirty() rejects a closed session
@@ -74,20 +74,16 @@ final class HibernateFlushing {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        private final transient StrictMode strict;
+        private final transient Problems problems;
 
-        ChangeListener(StrictMode strict) {
-            this.strict = strict;
+        ChangeListener(Problems problems) {
+            this.problems = problems;
         }
 
         @Override
         public void dirtyCalculationEnd(boolean dirty) {
             if (dirty) {
-                strict.report(
-                        LogFactory.getLog(HibernateFlushing.class),
-                        "An incoming call changed a JPA entity outside any @Transactional method. Its branch writes that change, which a call without a"
-                                + " distributed transaction would not.",
-                        "Move the change into a @Transactional method, or load the entity in a read-only one if it must not be written.");
+                problems.report(JtaProblem.ENTITY_OUTSIDE_TRANSACTION);
             }
         }
     }

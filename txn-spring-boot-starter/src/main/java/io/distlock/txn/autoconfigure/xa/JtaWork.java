@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
@@ -29,14 +29,14 @@ final class JtaWork implements ConnectionWork {
     private Runnable resumeSessions = () -> {};
     private @Nullable DataAccessException flushFailure;
 
-    JtaWork(XaTransaction transaction, FlushFailures flushFailures, JtaSecondLevelCaches caches, StrictMode strict) {
+    JtaWork(XaTransaction transaction, FlushFailures flushFailures, JtaSecondLevelCaches caches, Problems problems) {
         this.transaction = transaction;
         if (HAS_JPA) {
             ThreadTransaction.current().ifPresent(caches::track);
         }
         this.flushFailures = flushFailures;
         this.contexts = HAS_JPA && transaction.transaction() instanceof IncomingCall
-                ? Optional.of(new PersistenceContexts(strict))
+                ? Optional.of(new PersistenceContexts(problems))
                 : Optional.empty();
     }
 

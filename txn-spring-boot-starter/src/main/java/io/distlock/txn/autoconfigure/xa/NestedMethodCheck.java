@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.catalog.JtaProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.lang.reflect.Method;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -21,20 +22,12 @@ import org.springframework.util.StringUtils;
  */
 final class NestedMethodCheck implements SmartInitializingSingleton {
 
-    static final String REMEDY = "Use REQUIRED, or REQUIRES_NEW if its work may commit independently.";
-
     private static final Log logger = LogFactory.getLog(NestedMethodCheck.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final StrictMode lenient = new StrictMode(false);
 
     NestedMethodCheck(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-    }
-
-    static String problem(String method) {
-        return "%s declares propagation NESTED, which fails inside a transaction because JTA has no savepoints."
-                .formatted(method);
     }
 
     @Override
@@ -63,7 +56,8 @@ final class NestedMethodCheck implements SmartInitializingSingleton {
             if (attribute != null
                     && attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NESTED
                     && !StringUtils.hasText(attribute.getQualifier())) {
-                lenient.report(logger, problem(ClassUtils.getQualifiedMethodName(method, type)), REMEDY);
+                ApplicationProblems.of(beans)
+                        .report(JtaProblem.NESTED_METHOD, ClassUtils.getQualifiedMethodName(method, type));
             }
         }
     }

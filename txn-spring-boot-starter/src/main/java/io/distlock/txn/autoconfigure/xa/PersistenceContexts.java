@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.autoconfigure.synchronization.SynchronizationKind;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
@@ -23,9 +23,9 @@ final class PersistenceContexts {
 
     private final @Nullable HibernateFlushing hibernate;
 
-    PersistenceContexts(StrictMode strict) {
+    PersistenceContexts(Problems problems) {
         this.hibernate = ClassUtils.isPresent("org.hibernate.Session", PersistenceContexts.class.getClassLoader())
-                ? new HibernateFlushing(strict)
+                ? new HibernateFlushing(problems)
                 : null;
     }
 

@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.diagnostics.catalog.JtaProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import javax.sql.XADataSource;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceProperties;
 import org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails;
@@ -19,18 +19,13 @@ import org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration
  */
 record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
 
-    private static final String PROPERTY = "spring.datasource.hikari.data-source-properties";
-    private static final Log logger = LogFactory.getLog(PoolDriverSettings.class);
-
     /** Applies them before the first connection. Those that cannot apply only warn, because drivers also ignore unknown names. */
     void apply(String bean, XADataSource database, Properties properties) {
         if (properties.isEmpty()) {
             return;
         }
         if (!isCreatedByBoot(bean)) {
-            logger.warn(
-                    "%s does not apply to '%s', because the application creates its XADataSource. Set %s on that XADataSource."
-                            .formatted(PROPERTY, bean, properties.keySet()));
+            ApplicationProblems.of(beans).report(JtaProblem.POOL_PROPERTIES_UNUSED, bean, properties.keySet());
             return;
         }
         JdbcConnectionDetails details = beans.getBean(JdbcConnectionDetails.class);
@@ -47,11 +42,12 @@ record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
         String url = explicit.getOrDefault("url", explicit.getOrDefault("URL", details.getJdbcUrl()));
         List<String> ignored = new DriverProperties(database, url, explicit).apply(properties);
         if (!ignored.isEmpty()) {
-            logger.warn(
-                    ("%s in %s have no effect on '%s': %s does not accept them, or they are already set to other values."
-                                    + " Set them only in the URL or in spring.datasource.xa.properties.")
-                            .formatted(
-                                    ignored, PROPERTY, bean, database.getClass().getName()));
+            ApplicationProblems.of(beans)
+                    .report(
+                            JtaProblem.DRIVER_PROPERTY_IGNORED,
+                            ignored,
+                            bean,
+                            database.getClass().getName());
         }
     }
 

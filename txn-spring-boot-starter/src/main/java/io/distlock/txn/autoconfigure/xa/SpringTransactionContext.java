@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
@@ -26,14 +26,14 @@ final class SpringTransactionContext implements TransactionContext {
     private final LockWaitLimit lockWait;
     private final FlushFailures flushFailures;
     private final JtaSecondLevelCaches caches;
-    private final StrictMode strict;
+    private final Problems problems;
 
     SpringTransactionContext(
             TransactionEngines engines,
             LockWaitLimit lockWait,
             ConfigurableListableBeanFactory beans,
-            StrictMode strict) {
-        this.strict = strict;
+            Problems problems) {
+        this.problems = problems;
         this.flushFailures = new FlushFailures(beans.getBeanProvider(PersistenceExceptionTranslator.class, false));
         this.caches = new JtaSecondLevelCaches(beans);
         this.engines = engines;
@@ -60,7 +60,7 @@ final class SpringTransactionContext implements TransactionContext {
     public void seen(XaTransaction transaction) {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
-                .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, caches, strict)));
+                .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, caches, problems)));
     }
 
     @Override

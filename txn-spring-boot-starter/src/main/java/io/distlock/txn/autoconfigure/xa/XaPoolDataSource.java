@@ -12,7 +12,6 @@ import io.distlock.txn.xa.XaTransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,7 +33,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     private final Supplier<XaTransactionManager> transactions;
     private final XaResources resources;
     private final Consumer<String> configureDriver;
-    private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
+
     private final AtomicReference<@Nullable XaParticipant> participant;
 
     /** Creates one whose driver is configured as soon as the name of its bean is known. */
@@ -71,7 +70,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
         if (current != null) {
-            SiblingGuard.check(current, participant(), pool::getMaximumPoolSize, warnedOfSiblings, () -> transactions
+            SiblingGuard.check(current, participant(), pool::getMaximumPoolSize, () -> transactions
                     .get()
                     .of(current.transaction())
                     .lockWaits());

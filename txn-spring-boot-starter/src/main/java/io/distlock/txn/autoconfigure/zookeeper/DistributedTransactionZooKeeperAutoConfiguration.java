@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.zookeeper.ZooKeeperRuntimeHints;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionEngines;
@@ -18,7 +18,6 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.annotation.Order;
-import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration of the log type {@code zookeeper}. Whether the application has servers or a client for it, and which, is looked up
@@ -46,13 +45,12 @@ public final class DistributedTransactionZooKeeperAutoConfiguration {
     ZooKeeperDecisionLogFactory zooKeeperDecisionLogFactory(
             ZooKeeperLogProperties properties,
             ZooKeeperLogConnectionDetails details,
-            ConfigurableListableBeanFactory beans,
-            Environment environment) {
+            ConfigurableListableBeanFactory beans) {
         return new ZooKeeperDecisionLogFactory(
                 properties,
                 details,
                 new BeanChoice<>(
                         CuratorFramework.class, "distlock.txn.log.zookeeper.client", properties.client(), beans),
-                StrictMode.of(environment));
+                ApplicationProblems.of(beans));
     }
 }

@@ -1,8 +1,9 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.UnresolvedPlaceholders;
-import io.distlock.spring.settings.StrictMode;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
 import io.distlock.txn.autoconfigure.DecisionLogFactory;
@@ -11,31 +12,26 @@ import io.distlock.txn.log.zookeeper.ZooKeeperDecisionLog;
 import io.distlock.txn.log.zookeeper.ZooKeeperDecisionLogOptions;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import org.apache.commons.logging.LogFactory;
 import org.apache.curator.framework.CuratorFramework;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Makes logs on the client of the application, or on a client of their own that lives as long as the log. Thread-safe. */
 final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
 
-    private static final Logger logger = LoggerFactory.getLogger(ZooKeeperDecisionLogFactory.class);
-
     private final ZooKeeperLogProperties properties;
     private final ZooKeeperLogConnectionDetails details;
     private final BeanChoice<CuratorFramework> clients;
-    private final StrictMode strict;
+    private final Problems problems;
 
     ZooKeeperDecisionLogFactory(
             ZooKeeperLogProperties properties,
             ZooKeeperLogConnectionDetails details,
             BeanChoice<CuratorFramework> clients,
-            StrictMode strict) {
+            Problems problems) {
         this.properties = properties;
         this.details = details;
         this.clients = clients;
-        this.strict = strict;
+        this.problems = problems;
     }
 
     @Override
@@ -62,11 +58,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
             if (!properties.servers().isEmpty()) {
-                strict.report(
-                        LogFactory.getLog(getClass()),
-                        "distlock.txn.log.zookeeper.connect-string has no effect: the log uses the CuratorFramework bean '%s'."
-                                .formatted(bean.get()),
-                        "Remove the property or the bean.");
+                problems.report(DatabaseProblem.UNUSED_CONNECT_STRING, bean.get());
             }
             ZooKeeperDecisionLog log = ZooKeeperDecisionLog.create(clients.get(bean.get()), options(process), timer);
             return new Created(log, log::close, "CuratorFramework '%s'".formatted(bean.get()));
@@ -92,9 +84,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         if (credentials != null && properties.auth().isSet()) {
             client.login(properties.auth().scheme(), credentials).ownNodes();
         } else {
-            logger.warn(
-                    "Every client that reaches ZooKeeper at {} can change decisions: set distlock.txn.log.zookeeper.auth.credentials",
-                    details.getConnectString());
+            problems.report(DatabaseProblem.OPEN_ZOOKEEPER, details.getConnectString());
         }
         SslBundle sslBundle = details.getSslBundle();
         if (sslBundle != null) {

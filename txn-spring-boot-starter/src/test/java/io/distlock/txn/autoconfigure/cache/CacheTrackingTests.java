@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
@@ -10,8 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.ibatis.cache.impl.PerpetualCache;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
+import org.apache.ibatis.transaction.jdbc.JdbcTransactionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -30,6 +40,7 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.cache.support.SimpleCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -101,7 +112,7 @@ class CacheTrackingTests {
                 }));
 
         assertThat(shared.getNativeCache()).isEmpty();
-        assertThat(output).containsOnlyOnce("more than 10000 cache entries");
+        assertThat(output).containsOnlyOnce(CacheProblem.TOO_MANY_ENTRIES.tag()).contains("more than 10000");
     }
 
     @Test
@@ -123,7 +134,22 @@ class CacheTrackingTests {
     void finalManagerIsReported(CapturedOutput output) {
         runner.withBean(FinalManager.class).run(context -> assertThat(context).hasSingleBean(FinalManager.class));
 
-        assertThat(output).contains("FinalManager does not follow the outcome");
+        assertThat(output).contains(CacheProblem.UNTRACKED_MANAGER.tag(), "FinalManager");
+    }
+
+    @Test
+    void myBatisPluginThatReplacesTheExecutorIsReported(CapturedOutput output) {
+        Configuration myBatis = new Configuration(
+                new Environment("test", new JdbcTransactionFactory(), new DriverManagerDataSource("jdbc:h2:mem:")));
+        myBatis.addCache(new PerpetualCache("notes"));
+        myBatis.addInterceptor(new ReplacingPlugin());
+
+        runner.withBean(SqlSessionFactory.class, () -> new DefaultSqlSessionFactory(myBatis))
+                .run(context -> commit(context, cache -> context.getBean(SqlSessionFactory.class)
+                        .openSession()
+                        .close()));
+
+        assertThat(output).contains(CacheProblem.MYBATIS_PLUGIN.tag());
     }
 
     private static Cache cache(ApplicationContext context) {
@@ -167,6 +193,19 @@ class CacheTrackingTests {
         @Cacheable("stock")
         public int free() {
             return 100;
+        }
+    }
+
+    private static final class ReplacingPlugin implements Interceptor {
+
+        @Override
+        public Object intercept(Invocation invocation) throws Throwable {
+            return invocation.proceed();
+        }
+
+        @Override
+        public Object plugin(Object target) {
+            return new ProxyFactory(target).getProxy();
         }
     }
 

@@ -8,13 +8,15 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.ConfigurationException;
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
+import org.springframework.mock.env.MockEnvironment;
 
 class MySqlXaTests {
 
@@ -50,8 +52,11 @@ class MySqlXaTests {
         when(server.getMetaData().getURL()).thenReturn("jdbc:mariadb:sequential://a,b/orders?transactionReplay=true");
 
         assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> MySqlXa.reportReplay("orders", server, new StrictMode(true)))
-                .withMessageContaining("'orders' has transactionReplay=true");
+                .isThrownBy(() -> MySqlXa.reportReplay(
+                        "orders",
+                        server,
+                        ApplicationProblems.create(new MockEnvironment().withProperty("distlock.strict", "true"))))
+                .withMessageContainingAll(DatabaseProblem.TRANSACTION_REPLAY.tag(), "'orders'");
     }
 
     private static Connection server(String product, String version, String variables) throws SQLException {

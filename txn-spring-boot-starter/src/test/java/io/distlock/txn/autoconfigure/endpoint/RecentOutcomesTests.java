@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Heuristic;
@@ -26,7 +27,7 @@ import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoConfiguration;
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
-import io.distlock.txn.engine.Failure;
+import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.remote.RemoteCallException;
@@ -244,7 +245,7 @@ class RecentOutcomesTests {
             context.getBean(Orders.class).place(null, () -> work(context));
 
             assertThat(stock.calls).containsExactly("prepare", "commit", "prepare", "commit");
-            assertThat(output).containsOnlyOnce("runs without a business key");
+            assertThat(output).containsOnlyOnce(TransactionProblem.BUSINESS_KEY_FAILED.tag());
         });
     }
 
@@ -254,7 +255,7 @@ class RecentOutcomesTests {
             context.getBean(Orders.class).update(cyclicEntity(), () -> work(context));
 
             assertThat(stock.calls).containsExactly("prepare", "commit");
-            assertThat(output).containsOnlyOnce("runs without a business key");
+            assertThat(output).containsOnlyOnce(TransactionProblem.BUSINESS_KEY_FAILED.tag());
         });
     }
 

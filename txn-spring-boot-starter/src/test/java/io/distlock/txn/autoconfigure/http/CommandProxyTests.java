@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.net.ConnectException;
@@ -60,7 +61,7 @@ class CommandProxyTests {
                     return base;
                 },
                 OrderTracing.NONE,
-                new PlainTextWarning("shop", false));
+                new PlainTextWarning("shop", false, Problems.withDefaults(false)));
     }
 
     @AfterEach

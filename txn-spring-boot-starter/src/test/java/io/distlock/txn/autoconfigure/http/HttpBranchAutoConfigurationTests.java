@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
@@ -130,7 +131,7 @@ class HttpBranchAutoConfigurationTests {
                 .run(context -> context.publishEvent(
                         new ApplicationReadyEvent(new SpringApplication(), new String[0], context, null)));
 
-        assertThat(output.getAll().contains("Set server.jetty.threads.max")).isEqualTo(warns);
+        assertThat(output.getAll().contains(CallProblem.JETTY_THREADS.tag())).isEqualTo(warns);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.remote.RemoteCalls;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -38,7 +39,7 @@ class HttpOrdersTests {
             clients,
             () -> (target, base) -> addresses.remove(),
             OrderTracing.NONE,
-            new PlainTextWarning("shop", false));
+            new PlainTextWarning("shop", false, Problems.withDefaults(false)));
     private Gateway living;
     private final Socket nobody = new Socket();
     private URI dead;
@@ -83,7 +84,9 @@ class HttpOrdersTests {
     void soleInstanceIsNotAskedTwice() {
         addresses.addAll(List.of(dead, dead, URI.create(living.url())));
 
-        assertThatExceptionOfType(ConnectException.class).isThrownBy(() -> orders.send("stock", ORDER));
+        assertThatExceptionOfType(ConnectException.class)
+                .isThrownBy(() -> orders.send("stock", ORDER))
+                .withMessage("Cannot connect to " + dead.getAuthority());
 
         assertThat(addresses).hasSize(1);
     }

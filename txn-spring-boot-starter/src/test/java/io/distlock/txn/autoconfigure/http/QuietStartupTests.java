@@ -7,6 +7,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.discovery.HttpBranchDiscoveryAutoConfiguration;
@@ -20,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.mock.env.MockEnvironment;
 
 /** The log is shared, so these services send no requests. */
 class QuietStartupTests {
@@ -83,18 +87,28 @@ class QuietStartupTests {
                 .singleElement()
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .asString()
-                .contains("[stock] without TLS", "distlock.txn.http.encrypted-network"));
+                .contains(CallProblem.PLAIN_TEXT.tag(), "[stock]", "distlock.txn.http.encrypted-network"));
     }
 
     @Test
     void discoveredInstanceOnAnotherHostIsReportedOnceWhenItResponds() {
-        PlainTextWarning warning = new PlainTextWarning("order", false);
+        PlainTextWarning warning = new PlainTextWarning("order", false, Problems.withDefaults(false));
 
         warning.responded("stock", "0:0:0:0:0:0:0:1");
         assertThat(warnings.list).isEmpty();
 
         warning.responded("stock", "192.0.2.1");
         warning.responded("stock", "192.0.2.2");
+        assertThat(warnings.list).hasSize(1);
+    }
+
+    @Test
+    void plainTextThatIsNoticedInPhaseTwoIsNotRejected() {
+        Problems rejecting =
+                ApplicationProblems.create(new MockEnvironment().withProperty("distlock.diagnostics.reject", "*"));
+
+        new PlainTextWarning("order", false, rejecting).responded("stock", "192.0.2.1");
+
         assertThat(warnings.list).hasSize(1);
     }
 }

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -86,7 +87,8 @@ class SelfCallTests {
 
             assertThat(done.failure())
                     .containsInstanceOf(IllegalTransactionStateException.class)
-                    .hasValueSatisfying(refused -> assertThat(refused).hasMessageContaining("REQUIRES_NEW"));
+                    .hasValueSatisfying(refused -> assertThat(refused)
+                            .hasMessageContainingAll(LocalProblem.IN_INCOMING_CALL.tag(), "REQUIRES_NEW"));
             assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
             assertThat(jdbc.queryForList("SELECT name FROM entry")).isEmpty();
         });

@@ -10,6 +10,7 @@ import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.SqlRecords;
 import io.distlock.devservers.StoredRecords;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.spring.expression.ExpressionVariable;
 import io.distlock.txn.IdempotencyKeyReusedException;
 import io.distlock.txn.InvalidIdempotencyKeyException;
@@ -324,7 +325,7 @@ abstract class IdempotentContract {
 
             assertThat(jdbc.queryForObject("SELECT hits FROM counter", Integer.class))
                     .isOne();
-            assertThat(failure).hasMessageContaining("joins a read-only transaction");
+            assertThat(failure).hasMessageContaining(IdempotencyProblem.READ_ONLY_TRANSACTION.tag());
         });
     }
 

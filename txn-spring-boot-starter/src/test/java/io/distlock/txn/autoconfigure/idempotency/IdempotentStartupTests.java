@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.mockito.Mockito.mock;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.Idempotent;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Iterator;
@@ -31,6 +34,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.Headers;
@@ -70,7 +74,7 @@ class IdempotentStartupTests {
                 arguments(Lines.class, "Iterator<java.lang.String> cannot be compared"),
                 arguments(LineStream.class, "Stream<java.lang.String> cannot be compared"),
                 arguments(Final.class, "cannot intercept"),
-                arguments(SameName.class, "have the same name 'ship'"));
+                arguments(SameName.class, IdempotencyProblem.SAME_NAME.tag()));
     }
 
     @ParameterizedTest
@@ -153,10 +157,34 @@ class IdempotentStartupTests {
             SecurityContextHolder.getContext().setAuthentication(new TestingAuthenticationToken(new User(), ""));
             try {
                 assertThatThrownBy(() -> context.getBean(Valid.class).next("a"))
-                        .hasMessageContainingAll(User.class.getName(), "AuthenticatedPrincipal");
+                        .hasMessageContainingAll(
+                                IdempotencyProblem.UNNAMED_PRINCIPAL.tag(),
+                                User.class.getName(),
+                                "AuthenticatedPrincipal");
             } finally {
                 SecurityContextHolder.clearContext();
             }
+        });
+    }
+
+    @Test
+    void resultThatLosesAFieldInJsonIsRejected() {
+        runner.withBean(Receipts.class).run(context -> assertThatThrownBy(
+                        () -> context.getBean(Receipts.class).masked("a"))
+                .hasMessageContainingAll(IdempotencyProblem.RESULT_CHANGED.tag(), "card"));
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void storedFieldThatTheResultNoLongerHasIsReported(CapturedOutput output) {
+        runner.withBean(Receipts.class).run(context -> {
+            Receipts receipts = context.getBean(Receipts.class);
+            receipts.issue("a");
+            new JdbcTemplate(context.getBean(DataSource.class))
+                    .update("UPDATE distlock_txn_request SET result = REPLACE(result, 'item', 'formerName')");
+
+            assertThat(receipts.issue("a").item()).isNull();
+            assertThat(output).contains(IdempotencyProblem.FIELD_REMOVED.tag(), "formerName");
         });
     }
 
@@ -193,6 +221,24 @@ class IdempotentStartupTests {
         @Transactional
         public UUID next(String id) {
             return UUID.randomUUID();
+        }
+    }
+
+    record Receipt(String item) {}
+
+    record MaskedReceipt(String item, @JsonIgnore String card) {}
+
+    @Transactional
+    static class Receipts {
+
+        @Idempotent(key = "#id")
+        public Receipt issue(String id) {
+            return new Receipt("tea");
+        }
+
+        @Idempotent(key = "#id")
+        public MaskedReceipt masked(String id) {
+            return new MaskedReceipt("tea", "4711");
         }
     }
 

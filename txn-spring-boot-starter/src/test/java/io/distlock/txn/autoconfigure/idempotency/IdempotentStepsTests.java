@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
@@ -11,6 +12,7 @@ import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,7 +56,8 @@ class IdempotentStepsTests {
             orders.inTransaction(() ->
                     assertThat(catchThrowable(() -> orders.failNested("a"))).hasMessage("declined"));
 
-            assertThat(output).containsPattern("WARN.*NESTED transaction .*failNested.* can still commit");
+            assertThat(output)
+                    .containsPattern("WARN.*failNested.*" + Pattern.quote(LocalProblem.NESTED_ROLLBACK.tag()));
         });
     }
 

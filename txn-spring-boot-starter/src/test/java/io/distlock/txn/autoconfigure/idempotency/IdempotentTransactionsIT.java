@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import java.io.IOException;
@@ -103,7 +104,8 @@ class IdempotentTransactionsIT {
         router.afterPropertiesSet();
 
         base.withBean(DataSource.class, () -> new LazyConnectionDataSourceProxy(router))
-                .run(context -> assertThat(output).containsPattern("WARN.*select it before the call"));
+                .run(context -> assertThat(output)
+                        .contains(IdempotencyProblem.LAZY_ROUTING.tag(), IdempotencyProblem.UNLISTED_DATABASES.tag()));
     }
 
     /** A checked exception commits. PostgreSQL aborts the transaction instead of beginning another one. */

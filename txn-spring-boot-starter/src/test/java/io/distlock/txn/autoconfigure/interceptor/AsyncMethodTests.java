@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.interceptor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -69,7 +70,8 @@ class AsyncMethodTests {
 
     @Test
     void incompleteFutureRollsBackDespiteRules() {
-        run(orders -> assertFails(orders.withRules(new CompletableFuture<>()), "future that is not complete"));
+        run(orders ->
+                assertFails(orders.withRules(new CompletableFuture<>()), TransactionProblem.INCOMPLETE_FUTURE.tag()));
 
         assertThat(stock.calls).containsExactly("rollback");
     }

@@ -7,6 +7,8 @@ import static org.mockito.Mockito.mock;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Propagation;
 import io.distlock.txn.TransactionCoordinator;
@@ -84,19 +86,19 @@ class IneffectiveAnnotationTests {
 
     static Stream<Arguments> certainMistakes() {
         return Stream.of(
-                arguments(Seeding.class, "a @PostConstruct method"),
-                arguments(NeedsBeanEarly.class, "was created before its proxy"),
-                arguments(Infrastructure.class, "creates no proxy"));
+                arguments(Seeding.class, AnnotationProblem.ON_CALLBACK, "a @PostConstruct method"),
+                arguments(NeedsBeanEarly.class, AnnotationProblem.EARLY_BEAN, "Orders.order()"),
+                arguments(Infrastructure.class, AnnotationProblem.NO_PROXY, "Infrastructure"));
     }
 
     @ParameterizedTest
     @MethodSource("certainMistakes")
-    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, String message) {
+    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, Problem problem, String detail) {
         runner.withUserConfiguration(bean).run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(warnings()).singleElement().asString().contains(message);
+        assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
         strict.withUserConfiguration(bean)
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(problem.tag()));
     }
 
     @Test
@@ -106,10 +108,14 @@ class IneffectiveAnnotationTests {
 
         assertThat(warnings())
                 .satisfiesExactlyInAnyOrder(
-                        warning -> assertThat(warning).contains("@JmsListener", "circular reference"),
-                        warning -> assertThat(warning).contains("@KafkaHandler", "circular reference"),
-                        warning -> assertThat(warning).contains("@KafkaListener", "circular reference"),
-                        warning -> assertThat(warning).contains("@RabbitListener", "circular reference"));
+                        warning ->
+                                assertThat(warning).contains("@JmsListener", AnnotationProblem.CIRCULAR_LISTENER.tag()),
+                        warning -> assertThat(warning)
+                                .contains("@KafkaHandler", AnnotationProblem.CIRCULAR_LISTENER.tag()),
+                        warning -> assertThat(warning)
+                                .contains("@KafkaListener", AnnotationProblem.CIRCULAR_LISTENER.tag()),
+                        warning -> assertThat(warning)
+                                .contains("@RabbitListener", AnnotationProblem.CIRCULAR_LISTENER.tag()));
     }
 
     @Test
@@ -123,7 +129,8 @@ class IneffectiveAnnotationTests {
                         warning -> assertThat(warning).contains("CallsItself.audit()", "called from order(),"),
                         warning -> assertThat(warning).contains("CallsItself.mail()", "called from order(),"),
                         warning -> assertThat(warning).contains("WholeClassJob.order()", "called from tick(),"),
-                        warning -> assertThat(warning).contains("NoPublicMethod", "only to public methods"),
+                        warning -> assertThat(warning)
+                                .contains("NoPublicMethod", AnnotationProblem.NO_PUBLIC_METHOD.tag()),
                         warning -> assertThat(warning).contains("@Patient is ignored with its timeout"));
     }
 
@@ -145,8 +152,10 @@ class IneffectiveAnnotationTests {
         assertThat(warnings())
                 .satisfiesExactlyInAnyOrder(
                         warning -> assertThat(warning).contains("@Try on", "reserve(int)", "called from order(),"),
-                        warning -> assertThat(warning).contains("@Try on", "NoParticipant", "@TccParticipant"),
-                        warning -> assertThat(warning).contains("@Try on", "GenericTry.hold", "generic method"));
+                        warning -> assertThat(warning)
+                                .contains("@Try on", "NoParticipant", AnnotationProblem.TRY_WITHOUT_PARTICIPANT.tag()),
+                        warning -> assertThat(warning)
+                                .contains("@Try on", "GenericTry.hold", AnnotationProblem.TRY_ON_GENERIC_METHOD.tag()));
     }
 
     @Test
@@ -156,7 +165,7 @@ class IneffectiveAnnotationTests {
                 .withUserConfiguration(InterfaceStock.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(warnings()).singleElement().asString().contains("ship(int)", "bypasses a JDK proxy");
+        assertThat(warnings()).singleElement().asString().contains("ship(int)", AnnotationProblem.JDK_PROXY.tag());
     }
 
     private List<String> warnings() {

@@ -8,6 +8,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.joined.JoinedDataSourcesTests.Router;
 import java.sql.Connection;
 import java.util.ArrayList;
@@ -164,7 +165,7 @@ class BoundSessionTests {
                     .mapperOn(router);
 
             assertThat(catchThrowable(() -> commit(context, () -> notes.insert("a"))))
-                    .hasStackTraceContaining("route changed between two statements");
+                    .hasStackTraceContaining(JoinedProblem.ROUTE_CHANGED_IN_SESSION.tag());
 
             assertThat(notes(west)).isEmpty();
         });

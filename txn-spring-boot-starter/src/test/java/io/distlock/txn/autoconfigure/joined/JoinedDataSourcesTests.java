@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -73,7 +74,7 @@ class JoinedDataSourcesTests {
                                 router.select("west");
                                 insert(wrapper, "b");
                             }))
-                            .hasMessageContaining("'dataSource', which selects one of several pools");
+                            .hasMessageContainingAll(JoinedProblem.UNKNOWN_ROUTER.tag(), "'dataSource'");
                     assertThat(notes(east)).isEmpty();
                 });
     }
@@ -95,7 +96,7 @@ class JoinedDataSourcesTests {
                     insert(router, "a");
 
                     assertThatThrownBy(() -> commit(context, () -> insert(router, "b")))
-                            .hasMessageContaining("after startup");
+                            .hasMessageContaining(JoinedProblem.UNKNOWN_ROUTE.tag());
                     assertThat(notes(east)).containsExactly("a");
                 });
     }
@@ -139,13 +140,13 @@ class JoinedDataSourcesTests {
         service.withInitializer(context -> context.getBeanFactory().registerSingleton("early", west))
                 .withBean("dataSource", DataSource.class, () -> east)
                 .run(context -> assertThat(output)
-                        .contains("DataSource 'early' cannot join")
-                        .doesNotContain("DataSource 'dataSource' cannot join"));
+                        .containsOnlyOnce(JoinedProblem.UNPROCESSED_BEAN.tag())
+                        .contains("DataSource 'early'"));
     }
 
     @Test
     void sqlOnAPoolThatIsNoBeanIsReported(CapturedOutput output) {
-        String warning = "runs SQL on a DataSource that is not a bean";
+        String warning = JoinedProblem.UNKNOWN_POOL.tag();
         DataSource reports = database();
 
         service.withBean("dataSource", DataSource.class, () -> east)
@@ -188,8 +189,31 @@ class JoinedDataSourcesTests {
             });
 
             assertThat(notes(east)).containsExactly("raw");
-            assertThat(output).contains("through a direct reference to a pool");
+            assertThat(output).contains(JoinedProblem.RAW_POOL.tag());
         });
+    }
+
+    @Test
+    void connectionWithItsOwnCredentialsIsRejected() {
+        service.withBean("dataSource", DataSource.class, () -> east)
+                .run(context -> rollBack(context, () -> assertThatThrownBy(
+                                () -> context.getBean(DataSource.class).getConnection("", ""))
+                        .hasMessageContaining(JoinedProblem.CONNECTION_WITH_ARGUMENTS.tag())));
+    }
+
+    @Test
+    void managerOfAPoolThatIsNoBeanCannotCommit() {
+        service.withBean("dataSource", DataSource.class, () -> east)
+                .withBean("reports", PlatformTransactionManager.class, () -> new JdbcTransactionManager(west))
+                .run(context -> {
+                    TransactionTemplate reports =
+                            new TransactionTemplate(context.getBean("reports", PlatformTransactionManager.class));
+
+                    assertThatThrownBy(() ->
+                                    commit(context, () -> reports.executeWithoutResult(status -> insert(west, "a"))))
+                            .hasMessageContainingAll(JoinedProblem.FOREIGN_CONNECTION.tag(), "'reports'");
+                    assertThat(notes(west)).isEmpty();
+                });
     }
 
     @Test
@@ -233,12 +257,12 @@ class JoinedDataSourcesTests {
 
         service.withBean("dataSource", DataSource.class, () -> wrapper).run(context -> {
             commit(context, () -> insert(wrapper, "a"));
-            assertThat(output).doesNotContain("was replaced");
+            assertThat(output).doesNotContain(JoinedProblem.REPLACED_TARGET.tag());
 
             wrapper.setTargetDataSource(west);
             rollBack(context, () -> insert(wrapper, "b"));
 
-            assertThat(output).contains("The target of DataSource 'dataSource' was replaced");
+            assertThat(output).contains(JoinedProblem.REPLACED_TARGET.tag(), "DataSource 'dataSource'");
         });
     }
 
@@ -257,7 +281,7 @@ class JoinedDataSourcesTests {
                 }));
 
         assertThat(output)
-                .contains("reads table 'note' through 'order:reader'")
+                .contains(JoinedProblem.READ_THROUGH_OTHER_POOL.tag(), "table 'note' through 'order:reader'")
                 .doesNotContain("through 'order:other'");
     }
 
@@ -271,14 +295,14 @@ class JoinedDataSourcesTests {
                 .run(context -> commit(context, () -> insert(context.getBean(DataSource.class), "a")));
 
         assertThat(notes(east)).containsExactly("a");
-        assertThat(output).contains("closes a connection of 'order:dataSource' without committing");
+        assertThat(output).contains(JoinedProblem.CLOSED_WITHOUT_COMMIT.tag(), "'order:dataSource'");
     }
 
     @Test
     void secondBeanThatIsAProxyOfThePoolIsReported(CapturedOutput output) {
         service.withBean("pool", DataSource.class, () -> east)
                 .withUserConfiguration(ViewOfPool.class)
-                .run(context -> assertThat(output).contains("are AOP proxies of the same pool"));
+                .run(context -> assertThat(output).contains(JoinedProblem.SHARED_RESOURCE_KEY.tag()));
     }
 
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {

@@ -8,6 +8,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,7 +52,7 @@ class JoinedManagersTests {
     void sameWriteOnALazyConnectionIsRejected() {
         service.run(context -> {
             assertThatThrownBy(() -> commit(context, () -> writeOrderInsideNewAudit(context, "lazyOrders")))
-                    .hasMessageContaining("inside an independent transaction of another manager");
+                    .hasMessageContaining(JoinedProblem.INSIDE_OTHER_MANAGER.tag());
 
             assertThat(notes(dataSource(context, "orders"))).isEmpty();
         });
@@ -67,7 +68,7 @@ class JoinedManagersTests {
 
             for (Runnable write : List.of(autoCommitted, required)) {
                 assertThatThrownBy(() -> commit(context, () -> inAudit.accept(write)))
-                        .hasMessageContaining("inside a transaction of an exempt DataSource");
+                        .hasMessageContaining(JoinedProblem.INSIDE_EXEMPT_TRANSACTION.tag());
             }
             rollBack(
                     context,
@@ -91,13 +92,13 @@ class JoinedManagersTests {
                         weaker.executeWithoutResult(write);
                         template(context, "orders").executeWithoutResult(write);
                     }))
-                    .hasMessageContaining("does not get its isolation level");
+                    .hasMessageContaining(JoinedProblem.ISOLATION_IGNORED.tag());
         });
     }
 
     @Test
     void managerThatIsNoBeanIsReportedInTheInitiator(CapturedOutput output) {
-        String warning = "runs SQL under a transaction manager that is not a bean";
+        String warning = JoinedProblem.UNOBSERVED_MANAGER.tag();
 
         service.run(context -> {
             DataSource orders = dataSource(context, "orders");
@@ -143,7 +144,7 @@ class JoinedManagersTests {
 
             commit(context, () -> template(context, "orders").executeWithoutResult(status -> {}));
 
-            assertThat(output).contains("calls afterCommit of the TransactionExecutionListener");
+            assertThat(output).contains(JoinedProblem.EXECUTION_LISTENER.tag());
         });
     }
 

@@ -4,6 +4,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.joined.JoinedDataSourcesTests.Router;
 import io.distlock.txn.autoconfigure.joined.OpenInViewTests.Account;
@@ -60,7 +61,7 @@ class MethodContextsTests {
         });
 
         assertThat(accounts(east)).containsExactly("open 70");
-        assertThat(output).contains("after a local transaction has detached it");
+        assertThat(output).contains(JoinedProblem.DETACHED_ENTITY.tag());
     }
 
     @Test
@@ -87,7 +88,7 @@ class MethodContextsTests {
         });
 
         assertThat(accounts(east)).containsExactly("open -400");
-        assertThat(output).contains("That rollback does not undo the change");
+        assertThat(output).contains(JoinedProblem.ENTITY_CHANGE_SURVIVES.tag());
     }
 
     @Test
@@ -167,7 +168,7 @@ class MethodContextsTests {
             router.select("east");
         });
 
-        assertThat(output).contains("is stored with the route of that statement");
+        assertThat(output).contains(JoinedProblem.ROUTE_OF_PERSIST.tag());
     }
 
     @Test
@@ -178,7 +179,9 @@ class MethodContextsTests {
             jdbc.update("UPDATE account SET balance = 1");
         });
 
-        assertThat(output).contains("may change table 'account' with SQL").doesNotContain("table 'note'");
+        assertThat(output)
+                .contains(JoinedProblem.OUTDATED_ENTITY.tag(), "table 'account'")
+                .doesNotContain("table 'note'");
     }
 
     @Test
@@ -191,7 +194,7 @@ class MethodContextsTests {
             jdbc.update("MERGE INTO account KEY (id) VALUES (1, 70, 'open')");
         });
 
-        assertThat(output).contains("may change table 'account' with SQL");
+        assertThat(output).contains(JoinedProblem.OUTDATED_ENTITY.tag(), "table 'account'");
     }
 
     @Test
@@ -204,13 +207,13 @@ class MethodContextsTests {
             jdbc.execute("{call SESSION_ID()}");
         });
 
-        assertThat(output).contains("may change table 'account' with SQL");
+        assertThat(output).contains(JoinedProblem.OUTDATED_ENTITY.tag(), "table 'account'");
     }
 
     @Test
     void callbackThatLosesItsRouteIsReported(CapturedOutput output) {
         for (String routeAtEnd : List.of("west", "east")) {
-            assertThat(output).doesNotContain("no longer has the route");
+            assertThat(output).doesNotContain(JoinedProblem.ROUTE_OF_CALLBACK.tag());
             inTransaction((entities, local) -> {
                 router.select("west");
                 local.executeWithoutResult(status ->
@@ -222,7 +225,7 @@ class MethodContextsTests {
             });
         }
 
-        assertThat(output).contains("no longer has the route");
+        assertThat(output).contains(JoinedProblem.ROUTE_OF_CALLBACK.tag());
     }
 
     private static Account added() {

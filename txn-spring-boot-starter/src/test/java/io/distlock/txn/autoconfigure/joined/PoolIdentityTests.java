@@ -8,6 +8,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -63,11 +64,11 @@ class PoolIdentityTests {
             JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
             commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SELECT 1")));
             assertOneSession(context, Propagation.REQUIRES_NEW);
-            assertThat(output).doesNotContain("relies on session state");
+            assertThat(output).doesNotContain(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
 
             commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SET @n = 7")));
 
-            assertThat(output).contains("relies on session state");
+            assertThat(output).contains(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
         });
     }
 
@@ -78,11 +79,11 @@ class PoolIdentityTests {
             ProxyFactory factory = new ProxyFactory(context.getBean(DataSource.class));
             factory.setProxyTargetClass(proxyTargetClass);
             assertJoins(context);
-            assertThat(output).doesNotContain("AOP proxies of the same pool");
+            assertThat(output).doesNotContain(JoinedProblem.SHARED_RESOURCE_KEY.tag());
 
             in(context, Propagation.REQUIRED, () -> insert((DataSource) factory.getProxy(), "of tenant"));
 
-            assertThat(output).contains("AOP proxies of the same pool");
+            assertThat(output).contains(JoinedProblem.SHARED_RESOURCE_KEY.tag());
         });
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -79,11 +80,11 @@ class ProgrammaticCacheTests {
                     Cache cache = context.getBean(CacheManager.class).getCache("stock");
                     cache.putIfAbsent("mutex", "mine");
                     cache.evict("other");
-                    assertThat(output).doesNotContain("putIfAbsent");
+                    assertThat(output).doesNotContain(CacheProblem.ENTRY_AS_LOCK.tag());
                     cache.evict("mutex");
                 }));
 
-        assertThat(output).contains("uses putIfAbsent and then evicts");
+        assertThat(output).contains(CacheProblem.ENTRY_AS_LOCK.tag());
     }
 
     @Test
@@ -95,14 +96,15 @@ class ProgrammaticCacheTests {
                             .getCache("stock")
                             .put("a", List.of("new"));
                     commit(context, put);
-                    assertThat(output).doesNotContain("puts a value");
+                    assertThat(output)
+                            .doesNotContain(CacheProblem.PUT_BEFORE_OUTCOME.tag(), CacheProblem.PUT_STAYS.tag());
 
                     commit(context, () -> {
                         put.run();
                         JoinedApplication.insert(context.getBean(DataSource.class), "new");
                     });
 
-                    assertThat(output).contains("puts a value into cache 'stock'");
+                    assertThat(output).contains(CacheProblem.PUT_BEFORE_OUTCOME.tag(), "cache 'stock'");
                 });
     }
 
@@ -121,12 +123,12 @@ class ProgrammaticCacheTests {
 
                     commit(context, () -> {
                         evict.run();
-                        assertThat(output).doesNotContain("Independent work evicts");
+                        assertThat(output).doesNotContain(CacheProblem.INDEPENDENT_EVICTION.tag());
                         JoinedApplication.insert(context.getBean(DataSource.class), "new");
                         evict.run();
                     });
 
-                    assertThat(output).contains("Independent work evicts from cache 'stock'");
+                    assertThat(output).contains(CacheProblem.INDEPENDENT_EVICTION.tag(), "cache 'stock'");
                 });
     }
 
@@ -136,7 +138,7 @@ class ProgrammaticCacheTests {
         Cache cache = new ConcurrentMapCache("stock");
 
         with(cache).withBean("prices", Prices.class, () -> new Prices(cache)).run(context -> assertThat(output)
-                .containsOnlyOnce("keeps a Cache")
+                .containsOnlyOnce(CacheProblem.IN_FIELD.tag())
                 .contains("Bean 'prices'"));
     }
 
@@ -146,7 +148,7 @@ class ProgrammaticCacheTests {
         ConcurrentMapCache cache = new ConcurrentMapCache("stock");
 
         with(cache).withBean("prices", Prices.class, () -> new Prices(cache)).run(context -> assertThat(output)
-                .contains("Bean 'prices' keeps a Cache"));
+                .contains(CacheProblem.IN_FIELD.tag(), "Bean 'prices'"));
     }
 
     @Test
@@ -220,7 +222,7 @@ class ProgrammaticCacheTests {
 
         assertThat(attempts.get("card", Integer.class)).isEqualTo(5);
         assertThat(attempts.get("blocked")).isNotNull();
-        assertThat(output).contains("cache 'attempts', which no @Cacheable method uses");
+        assertThat(output).contains(CacheProblem.PUT_STAYS.tag(), "cache 'attempts'");
     }
 
     @Test

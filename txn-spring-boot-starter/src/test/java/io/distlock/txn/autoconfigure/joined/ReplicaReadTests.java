@@ -6,6 +6,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.joined.JoinedDataSourcesTests.Router;
 import javax.sql.DataSource;
@@ -26,7 +27,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class ReplicaReadTests {
 
-    private static final String WARNING = "If that is a replica";
+    private static final String WARNING = JoinedProblem.READ_ON_OTHER_POOL.tag();
 
     private final DataSource primary = database();
     private final DataSource replica = database();

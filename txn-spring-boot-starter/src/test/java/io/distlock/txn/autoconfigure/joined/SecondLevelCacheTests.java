@@ -5,14 +5,20 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.catalog.CacheProblem;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import jakarta.persistence.PersistenceException;
 import jakarta.persistence.Table;
 import java.util.HashSet;
 import java.util.List;
@@ -38,13 +44,17 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.hibernate.SpringJtaPlatform;
 import org.springframework.boot.jdbc.XADataSourceWrapper;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -261,6 +271,20 @@ class SecondLevelCacheTests {
                 });
     }
 
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void writeBesideTheCacheOfAnotherProviderIsReported(CapturedOutput output) {
+        JoinedApplication.runner().withUserConfiguration(OtherProvider.class).run(context -> {
+            DataSource database = context.getBean(DataSource.class);
+            JoinedApplication.commit(context, () -> JoinedApplication.notes(database));
+            assertThat(output).doesNotContain(CacheProblem.UNCOMMITTED_ENTITIES.tag());
+
+            JoinedApplication.commit(context, () -> insert(database, "a"));
+
+            assertThat(output).contains(CacheProblem.UNCOMMITTED_ENTITIES.tag());
+        });
+    }
+
     private static void withWallets(Consumer<Wallets> test) {
         JoinedApplication.runner()
                 .withUserConfiguration(Cached.class)
@@ -374,6 +398,19 @@ class SecondLevelCacheTests {
             factory.setJtaDataSource(dataSource);
             factory.getJpaPropertyMap().put("hibernate.transaction.jta.platform", new SpringJtaPlatform(jta));
             return factory;
+        }
+    }
+
+    static class OtherProvider extends Cached {
+
+        @Bean
+        @Override
+        JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+            EntityManagerFactory other = mock(EntityManagerFactory.class, delegatesTo(factory));
+            doThrow(new PersistenceException("not Hibernate")).when(other).unwrap(SessionFactoryImplementor.class);
+            JpaTransactionManager manager = new JpaTransactionManager(other);
+            manager.setDataSource(((EntityManagerFactoryInfo) factory).getDataSource());
+            return manager;
         }
     }
 

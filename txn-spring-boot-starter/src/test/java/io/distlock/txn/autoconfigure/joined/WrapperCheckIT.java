@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
@@ -69,6 +70,8 @@ class WrapperCheckIT {
         runner(new Wrapped(Kind.OPAQUE)).run(context -> {
             assertThat(context.getStartupFailure() != null).isEqualTo(DatabaseServer.isPostgres());
             assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
+            assertThat(output.getAll().contains(JoinedProblem.UNSUPPORTED_WRAPPER.tag()))
+                    .isEqualTo(!DatabaseServer.isPostgres());
         });
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.Completion;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -148,7 +149,8 @@ class JpaTransactionTests {
                     .withMessageContaining("@Transactional");
             assertThatExceptionOfType(IllegalTransactionStateException.class)
                     .isThrownBy(() -> bookings.persistDirectlyBeforeOtherWork("b"))
-                    .withMessageContaining("@Transactional");
+                    .withMessageContainingAll(
+                            TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.tag(), "@Transactional");
 
             assertThat(rows.names()).isEmpty();
             assertThat(stock.calls).containsExactly("rollback");

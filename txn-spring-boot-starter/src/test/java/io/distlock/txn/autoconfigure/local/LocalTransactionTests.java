@@ -6,6 +6,7 @@ import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -313,7 +314,11 @@ class LocalTransactionTests {
                         new TransactionTemplate(second).executeWithoutResult(status -> {});
                     }))
                     .withMessageContainingAll(
-                            "'transactionManager'", "'second'", "distlock.txn.xa.enabled=true", "TCC");
+                            LocalProblem.SECOND_DATABASE.tag(),
+                            "'transactionManager'",
+                            "'second'",
+                            "distlock.txn.xa.enabled=true",
+                            "TCC");
 
             assertThat(work.seenByOthers()).isEmpty();
         });
@@ -354,7 +359,7 @@ class LocalTransactionTests {
     @Test
     @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
     void statementThatSurvivesARollbackIsReportedOnce(CapturedOutput output) {
-        String warning = "Transaction 'test' ran SQL outside any @Transactional method";
+        String warning = LocalProblem.SQL_WITHOUT_TRANSACTION.tag();
         run((work, context) -> {
             Runnable fail = () -> {
                 throw new IllegalArgumentException();
@@ -387,7 +392,7 @@ class LocalTransactionTests {
 
             assertThat(work.seenByOthers())
                     .containsExactly("committed", "independent", "compensated", "survives", "survives");
-            assertThat(output).containsOnlyOnce(warning);
+            assertThat(output).containsOnlyOnce(warning).contains("Transaction 'test'");
         });
     }
 
@@ -405,7 +410,7 @@ class LocalTransactionTests {
             work.insert("a");
             manager.commit(status);
 
-            assertThat(output).containsOnlyOnce("An incoming call ran SQL outside any @Transactional method");
+            assertThat(output).containsOnlyOnce(LocalProblem.CALL_WITHOUT_TRANSACTION.tag());
         });
     }
 

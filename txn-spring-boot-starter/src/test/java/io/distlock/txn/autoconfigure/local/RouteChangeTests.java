@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -52,8 +53,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 class RouteChangeTests {
 
     private static final String STRICT = "distlock.strict=true";
-    private static final String CHANGED = "selects another target";
-
     private final DriverManagerDataSource east = database();
     private final DriverManagerDataSource west = database();
     private final Map<Object, Object> targets = Map.of(
@@ -87,7 +86,7 @@ class RouteChangeTests {
                     write(manager, "west");
                 }))
                 .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContainingAll(CHANGED, "distlock.txn.xa.enabled=true");
+                .hasMessageContainingAll(LocalProblem.SECOND_ROUTE.tag(), "distlock.txn.xa.enabled=true");
 
         assertThat(rows(east)).isEmpty();
         assertThat(rows(west)).isEmpty();
@@ -99,7 +98,7 @@ class RouteChangeTests {
                     read(manager, "west");
                     write(manager, "east");
                 }))
-                .hasMessageContaining(CHANGED);
+                .hasMessageContaining(LocalProblem.SECOND_ROUTE.tag());
 
         assertThat(rows(west)).isEmpty();
     }
@@ -119,7 +118,7 @@ class RouteChangeTests {
                     write(manager, "east");
                     write(manager, "tenant");
                 }))
-                .hasMessageContaining(CHANGED);
+                .hasMessageContaining(LocalProblem.SECOND_ROUTE.tag());
     }
 
     /** H2 omits the settings from the URL that it reports, unlike the drivers of PostgreSQL and MySQL. */
@@ -148,14 +147,14 @@ class RouteChangeTests {
         });
 
         assertThat(rows(east)).hasSize(2);
-        assertThat(output.getAll()).containsOnlyOnce(CHANGED);
+        assertThat(output.getAll()).containsOnlyOnce(LocalProblem.ROUTE_IGNORED.tag());
     }
 
     @Test
     void readOnAnotherRouteIsRejectedInStrictMode() {
         assertThatThrownBy(
                         () -> transact(manager -> List.of("east", "west").forEach(key -> read(manager, key)), STRICT))
-                .hasMessageContainingAll(CHANGED, "distlock.strict");
+                .hasMessageContainingAll(LocalProblem.ROUTE_IGNORED.tag(), "distlock.strict");
     }
 
     @Test
@@ -163,7 +162,7 @@ class RouteChangeTests {
         transact(manager -> new TransactionTemplate(manager).executeWithoutResult(status -> write(manager, "west")));
 
         assertThat(rows(east)).containsExactly("west");
-        assertThat(output.getAll()).containsOnlyOnce(CHANGED);
+        assertThat(output.getAll()).containsOnlyOnce(LocalProblem.ROUTE_IGNORED.tag());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
@@ -117,7 +118,7 @@ class SharedTransactionIT {
                         .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
             });
 
-            assertThat(output).contains("Writes outside @Transactional methods are lost");
+            assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
         });
     }
 
@@ -129,7 +130,7 @@ class SharedTransactionIT {
             database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
         }));
 
-        assertThat(output).contains("has ended early");
+        assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
     }
 
     @Test
@@ -148,7 +149,7 @@ class SharedTransactionIT {
     void entityOfAReadOnlyMethodIsNotStoredAndItsChangeIsReported(CapturedOutput output) {
         run(bank -> {
             bank.distributed(() -> bank.read("jpa"));
-            assertThat(output).doesNotContain("changes a JPA entity");
+            assertThat(output).doesNotContain(LocalProblem.UNSAVED_ENTITY.tag());
 
             bank.distributed(() -> {
                 bank.read("jpa");
@@ -157,7 +158,7 @@ class SharedTransactionIT {
             });
 
             assertThat(balances()).containsExactly(100);
-            assertThat(output).contains("changes a JPA entity");
+            assertThat(output).contains(LocalProblem.UNSAVED_ENTITY.tag());
         });
     }
 
@@ -180,14 +181,14 @@ class SharedTransactionIT {
                 bank.read("jpa");
                 bank.write("jdbc", () -> bank.add(10));
             });
-            assertThat(output).doesNotContain("outdated entity");
+            assertThat(output).doesNotContain(LocalProblem.SQL_AFTER_JPA.tag());
 
             bank.distributed(() -> {
                 bank.write("jpa", bank::account);
                 bank.write("jdbc", () -> bank.add(10));
             });
 
-            assertThat(output).contains("outdated entity");
+            assertThat(output).contains(LocalProblem.SQL_AFTER_JPA.tag());
         });
     }
 
@@ -246,7 +247,7 @@ class SharedTransactionIT {
             bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1))));
 
             assertThat(balances()).containsExactly(101);
-            assertThat(output).contains("whose manager is not a bean");
+            assertThat(output).contains(LocalProblem.UNOBSERVED_MANAGER.tag());
 
             bank.rollBack(() -> {
                 bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)));
@@ -299,7 +300,8 @@ class SharedTransactionIT {
                     .isThrownBy(() -> bank.distributed(() -> {
                         bank.read("jpa");
                         nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
-                    }));
+                    }))
+                    .withMessageContaining(LocalProblem.JPA_INSIDE_NESTED.tag());
         });
     }
 

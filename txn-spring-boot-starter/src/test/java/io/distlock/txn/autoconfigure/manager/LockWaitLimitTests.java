@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -30,15 +32,16 @@ class LockWaitLimitTests {
         assertThat(new LockWaitLimit(null).of(id(1))).isEmpty();
     }
 
-    @Test
-    void zeroFailsStartup() {
+    @ParameterizedTest
+    @CsvSource({"'', no limit", "order, the default of 5 s"})
+    void zeroFailsStartup(String services, String unset) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(DistributedTransactionAutoConfiguration.class))
-                .withPropertyValues("distlock.txn.lock-wait=0s")
+                .withPropertyValues("distlock.txn.lock-wait=0s", "distlock.txn.services=" + services)
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContainingAll("distlock.txn.lock-wait", "Leave it unset"));
+                        .hasMessageContainingAll("distlock.txn.lock-wait", "Leave it unset for " + unset));
     }
 
     private static TransactionId id(long number) {

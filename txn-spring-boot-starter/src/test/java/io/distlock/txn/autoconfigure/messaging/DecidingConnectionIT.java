@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
@@ -104,7 +106,7 @@ class DecidingConnectionIT {
 
                     assertThat(purchases()).containsExactly("committed");
                     assertSent("committed");
-                    assertThat(output).contains("Set a JpaVendorAdapter");
+                    assertThat(output).contains(LocalProblem.HIDDEN_CONNECTION.tag());
                 });
     }
 
@@ -260,7 +262,9 @@ class DecidingConnectionIT {
                     FutureTask<Boolean> purchase = purchaseWith(stock, context);
 
                     withoutStandby(purchase, purchase::isDone, () -> assertThat(output)
-                            .contains("hibernate.connection.handling_mode"));
+                            .contains(
+                                    DatabaseProblem.CONNECTION_RELEASED_EARLY.tag(),
+                                    "hibernate.connection.handling_mode"));
                 });
     }
 

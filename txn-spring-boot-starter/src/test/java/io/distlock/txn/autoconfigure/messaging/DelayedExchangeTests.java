@@ -14,6 +14,7 @@ import ch.qos.logback.classic.Logger;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Return;
 import com.rabbitmq.client.ReturnCallback;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.RabbitMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -47,6 +48,7 @@ class DelayedExchangeTests {
             send(broker, delayed("silenced").withMandatory(false));
 
             assertThat(output.getAll())
+                    .contains(MessageProblem.DELAYED_UNROUTABLE.tag())
                     .containsOnlyOnce("Exchange 'later'")
                     .containsOnlyOnce("Exchange 'tomorrow'")
                     .doesNotContain("silenced");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.concurrent.Waits;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import io.distlock.txn.messaging.StoredMessage;
 import java.time.Duration;
@@ -176,7 +177,11 @@ class KafkaSenderTests {
 
     private static KafkaSender sender(Supplier<StubProducer> producers, Executor opener) {
         Map<String, Object> config = Map.of("max.block.ms", 20);
-        return new KafkaSender(new DefaultKafkaProducerFactory<>(config), (settings, bytes) -> producers.get(), opener);
+        return new KafkaSender(
+                new DefaultKafkaProducerFactory<>(config),
+                (settings, bytes) -> producers.get(),
+                opener,
+                Problems.withDefaults(false));
     }
 
     private static final class StubProducer extends MockProducer<byte[], byte[]> {

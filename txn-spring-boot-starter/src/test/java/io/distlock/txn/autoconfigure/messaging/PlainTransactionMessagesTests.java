@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.MessageProblem;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.Application;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.RecordingBroker;
 import io.distlock.txn.messaging.KafkaMessage;
@@ -128,7 +130,7 @@ class PlainTransactionMessagesTests {
             TransactionTemplate observed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             TransactionTemplate unobserved =
                     new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
-            String warning = "rewrites all earlier ones";
+            String warning = MessageProblem.REWRITTEN.tag();
 
             commit(observed, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
             commit(unobserved, () -> IntStream.range(0, 50).forEach(i -> send(context, "x".repeat(200))));
@@ -137,6 +139,32 @@ class PlainTransactionMessagesTests {
             commit(unobserved, () -> IntStream.range(0, 200).forEach(i -> send(context, "x".repeat(200))));
             assertThat(output.getAll()).containsOnlyOnce(warning).contains("distlock.txn.messages.ordered=true");
         });
+    }
+
+    @Test
+    @ExtendWith(VisibleWarnings.class)
+    void orderedMessageUnderAManagerThatIsNoBeanIsReported(CapturedOutput output) {
+        runner(true).run(context -> {
+            TransactionTemplate observed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            TransactionTemplate unobserved =
+                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
+
+            commit(observed, () -> send(context, "a"));
+            assertThat(output).doesNotContain(MessageProblem.UNOBSERVED_MANAGER.tag());
+
+            commit(unobserved, () -> send(context, "b"));
+            assertThat(output).contains(MessageProblem.UNOBSERVED_MANAGER.tag());
+        });
+    }
+
+    @Test
+    @ExtendWith(VisibleWarnings.class)
+    void dataSourceThatCannotBeCopiedIsReported(CapturedOutput output) {
+        runner(false)
+                .withBean("plain", DataSource.class, () -> new DriverManagerDataSource(url, "sa", ""))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains(MessageProblem.SHARED_POOL.tag(), "'plain'");
     }
 
     @Test

@@ -12,6 +12,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.impl.LongStringHelper;
 import io.distlock.concurrent.Waits;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.RabbitMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import java.util.Map;
@@ -37,7 +38,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class RabbitClusterTests {
 
-    private static final String WARNING = "was stored for";
+    private static final String WARNING = MessageProblem.OTHER_CLUSTER.tag();
 
     private final Logger log = (Logger) LoggerFactory.getLogger(RabbitBroker.class.getPackageName());
     private final CompletableFuture<Void> reachable = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.rabbitmq.client.AMQP;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.autoconfigure.OptionalLibrary;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.RabbitMessage;
@@ -83,7 +84,9 @@ class TemplateCustomizationTests {
         store(KEYED);
         store(KEYED);
 
-        assertThat(output).containsOnlyOnce("'template' can lose their order, because " + name + "=" + value);
+        assertThat(output)
+                .containsOnlyOnce(MessageProblem.ORDER_NOT_KEPT.tag())
+                .contains("'template'", name + "=" + value);
     }
 
     @Test
@@ -117,7 +120,7 @@ class TemplateCustomizationTests {
         store(KEYED);
 
         assertThat(output)
-                .containsOnlyOnce(WARNING)
+                .containsOnlyOnce(MessageProblem.CUSTOMIZATION_SKIPPED.tag())
                 .contains("PrefixingTemplate.send()", "VaultFactory.getProducerConfigs()", "post processors");
     }
 
@@ -131,7 +134,7 @@ class TemplateCustomizationTests {
         store(PLACED);
 
         assertThat(output)
-                .containsOnlyOnce(WARNING)
+                .containsOnlyOnce(MessageProblem.CUSTOMIZATION_SKIPPED.tag())
                 .contains("WrappingTemplate.convertMessageIfNecessary()", "userIdExpression");
     }
 

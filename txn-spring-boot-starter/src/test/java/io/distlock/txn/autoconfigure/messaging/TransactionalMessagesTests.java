@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.messaging.KafkaMessage;
@@ -217,7 +219,7 @@ class TransactionalMessagesTests {
                 .isThrownBy(() -> new TransactionTemplate(
                                 new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:tenant")))
                         .executeWithoutResult(status -> app.send("a")))
-                .withMessageContainingAll("mem:tenant", "cannot commit together"));
+                .withMessageContainingAll("mem:tenant", MessageProblem.OTHER_DATABASE.tag()));
     }
 
     @Test
@@ -272,8 +274,10 @@ class TransactionalMessagesTests {
                         "kafkaTransactionManager",
                         KafkaTransactionManager.class,
                         () -> new KafkaTransactionManager<>(producers))
-                .run(context ->
-                        assertThat(context).getFailure().hasMessageContaining("@Primary JdbcTransactionManager"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(
+                                LocalProblem.ONLY_KAFKA_MANAGER.tag(), "@Primary JdbcTransactionManager"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.Problems;
 import io.distlock.txn.tcc.LocalTransactionException;
 import java.time.Duration;
 import java.util.Map;
@@ -27,8 +28,8 @@ class CancelledReplicationIT {
                 HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(server.dataSource());
             JdbcTemplate jdbc = new JdbcTemplate(pool);
-            SpringLocalTransactions transactions =
-                    new SpringLocalTransactions("transactionManager", new JdbcTransactionManager(pool), pool, null);
+            SpringLocalTransactions transactions = new SpringLocalTransactions(
+                    "transactionManager", new JdbcTransactionManager(pool), pool, null, Problems.withDefaults(false));
             FutureTask<Integer> commit = new FutureTask<>(() -> transactions.inTransaction(connection -> write(jdbc)));
             new Thread(commit, "commit").start();
 

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -68,7 +69,7 @@ class ParticipantThreadTests {
 
             assertThatExceptionOfType(IllegalStateException.class)
                     .isThrownBy(() -> order(context, false))
-                    .withMessageContaining("cannot work in another database than its confirm and cancel")
+                    .withMessageContaining(TccProblem.OTHER_DATABASE.tag())
                     .withMessageContaining("io.distlock.txn.tcc.DatabaseRouting");
 
             assertThat(free(context)).isEqualTo(10);

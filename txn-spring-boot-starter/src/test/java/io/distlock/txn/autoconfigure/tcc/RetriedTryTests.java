@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
@@ -135,7 +137,7 @@ class RetriedTryTests {
         }
 
         assertThat(output)
-                .contains("Points.revoke", "in one local transaction")
+                .contains("Points.revoke", TccProblem.RETRY_IN_ONE_TRANSACTION.tag())
                 .doesNotContain("Points.grant", "Card.");
     }
 
@@ -146,12 +148,16 @@ class RetriedTryTests {
         ProxyFactory factory = new ProxyFactory(new Points());
         factory.setFrozen(true);
         try {
-            RetriedTryAdvisor.addTo(factory.getProxy(), Points.class, () -> fail("not needed at startup"));
+            RetriedTryAdvisor.addTo(
+                    factory.getProxy(),
+                    Points.class,
+                    () -> fail("not needed at startup"),
+                    Problems.withDefaults(false));
         } finally {
             logger.setLevel(null);
         }
 
-        assertThat(output).contains("Points can be a new branch");
+        assertThat(output).contains(TccProblem.RETRY_AS_NEW_BRANCH.tag(), "Points");
     }
 
     private void charge(BranchId key) {

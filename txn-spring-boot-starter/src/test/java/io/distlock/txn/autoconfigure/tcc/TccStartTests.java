@@ -9,6 +9,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TccProblem;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -88,7 +90,7 @@ class TccStartTests {
                         .isOne());
         tagging.withPropertyValues("distlock.strict=true").run(context -> assertThatThrownBy(
                         () -> tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
-                .hasMessageContaining("argument 1.state is lost or changed"));
+                .hasMessageContainingAll(TccProblem.ARGUMENT_CHANGED.tag(), "argument 1.state "));
     }
 
     private static int tag(TransactionCoordinator coordinator, Tags tags) throws Exception {
@@ -119,7 +121,8 @@ class TccStartTests {
             context.getBean(AbandonedBranches.class).look(Assertions::fail);
 
             assertThat(warnings()).anySatisfy(warning -> assertThat(warning)
-                    .startsWith("1 open branches wait for participant 'stock.take'"));
+                    .startsWith("1 ")
+                    .contains(TccProblem.UNKNOWN_PARTICIPANT.tag(), "'stock.take'"));
             assertThat(context.getBean(HealthIndicator.class).health().getDetails())
                     .containsEntry("openBranchesWithoutParticipant", Map.of("stock.take", 1));
         });
@@ -159,9 +162,10 @@ class TccStartTests {
             }
 
             assertThat(warnings())
-                    .filteredOn(warning ->
-                            warning.contains("'inner' begins inside of a local transaction, which stays apart"))
-                    .hasSize(1);
+                    .filteredOn(warning -> warning.contains(TransactionProblem.INSIDE_LOCAL_TRANSACTION.tag()))
+                    .singleElement()
+                    .asString()
+                    .contains("'inner'");
         });
     }
 

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.PostgresServer;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.spring.jdbc.DefaultRouteDataSource;
 import io.distlock.txn.TransactionCoordinator;
@@ -108,7 +109,7 @@ class TenantSchemaIT {
 
         runner.run(context -> assertThat(order(context, "south")).isEqualTo("taken"));
 
-        assertThat(output).containsOnlyOnce("but its confirm and cancel run in");
+        assertThat(output).containsOnlyOnce(TccProblem.OTHER_SCHEMA.tag());
     }
 
     @Test
@@ -117,7 +118,7 @@ class TenantSchemaIT {
         runner.withBean(DatabaseRouting.class, () -> new Routing(List.of("", "north")))
                 .run(context -> assertThat(order(context, "north")).isEqualTo("taken"));
 
-        assertThat(output).doesNotContain("share one branch table");
+        assertThat(output).doesNotContain(TccProblem.SHARED_BRANCH_TABLE.tag());
     }
 
     @Test
@@ -127,7 +128,7 @@ class TenantSchemaIT {
         runner.withBean(DatabaseRouting.class, () -> new Routing(List.of("south", "east")))
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).contains("'south' and 'east' share one branch table");
+        assertThat(output).contains(TccProblem.SHARED_BRANCH_TABLE.tag(), "'south' and 'east'");
     }
 
     @Test
@@ -142,7 +143,7 @@ class TenantSchemaIT {
 
     private static void assertThatNorthIsRejected(ApplicationContext context) {
         assertThatThrownBy(() -> order(context, "north"))
-                .hasMessageContainingAll("cannot work in another database", "north", "DatabaseRouting");
+                .hasMessageContainingAll(TccProblem.OTHER_DATABASE.tag(), "north", "DatabaseRouting");
         assertThat(new JdbcTemplate(server.dataSource())
                         .queryForList("SELECT branch FROM north.distlock_txn_branch WHERE state = 'TRIED'"))
                 .isEmpty();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
@@ -81,8 +82,8 @@ class TryCallbacksTests {
 
             assertThat(received).hasSize(2);
             assertThat(output.getAll())
-                    .containsOnlyOnce("Stock.reserve registered")
-                    .contains("Listeners.after", "@Confirm");
+                    .containsOnlyOnce(TccProblem.CALLBACK_IN_TRY.tag())
+                    .contains("Stock.reserve", "Listeners.after", "@Confirm");
         });
     }
 
@@ -108,7 +109,7 @@ class TryCallbacksTests {
                     });
 
             assertThatThrownBy(() -> transact(context, context.getBean(Stock.class)::reserve))
-                    .hasMessageContaining("Stock.reserve registered");
+                    .hasMessageContainingAll(TccProblem.CALLBACK_IN_TRY.tag(), "Stock.reserve");
 
             assertThat(received).isEmpty();
         });

@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.tcc.Cancel;
@@ -27,7 +28,7 @@ import org.springframework.transaction.support.TransactionOperations;
 @ExtendWith(OutputCaptureExtension.class)
 class TryTransactionTests {
 
-    private static final String WARNING = "writes in its caller's transaction";
+    private static final String WARNING = TccProblem.JOINED_WRITES.tag();
 
     private final ServiceDatabase database =
             new ServiceDatabase("h2", "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");

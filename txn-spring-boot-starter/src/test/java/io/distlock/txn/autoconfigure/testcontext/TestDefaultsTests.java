@@ -2,16 +2,24 @@ package io.distlock.txn.autoconfigure.testcontext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
@@ -35,6 +43,21 @@ class TestDefaultsTests {
 
         assertThat(environment.getProperty(HTTP)).isEqualTo("false");
         assertThat(environment.getProperty(LOG_TYPE)).isEqualTo("memory");
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void defaultsAreReportedOnlyInAContextWithTransactions(CapturedOutput output) {
+        ApplicationContextRunner slice = new ApplicationContextRunner()
+                .withPropertyValues(SERVICES + "=order, stock")
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(new TestDefaults(context)));
+
+        slice.run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain(TransactionProblem.TEST_DEFAULTS.tag());
+
+        slice.withConfiguration(AutoConfigurations.of(DistributedTransactionAutoConfiguration.class))
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).containsOnlyOnce(TransactionProblem.TEST_DEFAULTS.tag());
     }
 
     @ParameterizedTest

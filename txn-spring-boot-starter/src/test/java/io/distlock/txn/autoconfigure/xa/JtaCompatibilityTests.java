@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.Mockito.mock;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.distlock.diagnostics.catalog.JtaProblem;
+import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.transaction.Synchronization;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -101,7 +107,7 @@ class JtaCompatibilityTests {
                                     .getDescription())
                             .isEqualTo("orders");
                     assertThat(output)
-                            .contains("[sslpassword] in spring.datasource.hikari.data-source-properties")
+                            .contains(JtaProblem.DRIVER_PROPERTY_IGNORED.tag(), "[sslpassword]")
                             .doesNotContain("hidden");
                 });
     }
@@ -115,7 +121,9 @@ class JtaCompatibilityTests {
                 .withPropertyValues(DRIVER + "description=orders")
                 .run(context -> {
                     assertThat(context).hasNotFailed();
-                    assertThat(output).contains("Set [description] on that XADataSource");
+                    assertThat(output)
+                            .contains(
+                                    JtaProblem.POOL_PROPERTIES_UNUSED.tag(), "Set [description] on that XADataSource");
                 });
     }
 
@@ -165,18 +173,18 @@ class JtaCompatibilityTests {
     @Test
     void ownManagerIsReportedAtStartupAndWhenItFails(CapturedOutput output) {
         runner.withUserConfiguration(OwnManager.class).run(context -> {
-            assertThat(output).contains("Transaction manager 'own'", "Remove that bean");
+            assertThat(output).contains(JtaProblem.LOCAL_MANAGER.tag(), "'own'", "Remove that bean");
 
             assertThatExceptionOfType(IllegalTransactionStateException.class)
                     .isThrownBy(() -> context.getBean(Entries.class).both(() -> {}))
-                    .withMessageContainingAll("'own'", "Remove that bean");
+                    .withMessageContainingAll(JtaProblem.LOCAL_TRANSACTION.tag(), "'own'", "Remove that bean");
         });
     }
 
     @Test
     void unrelatedManagerThatReplacesTheJtaManagerIsReported(CapturedOutput output) {
         runner.withBean("other", PlatformTransactionManager.class, () -> mock())
-                .run(context -> assertThat(output).contains("'other' replaces the JtaTransactionManager"));
+                .run(context -> assertThat(output).contains(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
     }
 
     @Test
@@ -188,7 +196,8 @@ class JtaCompatibilityTests {
                     context.getBean(Entries.class).plain(JtaCompatibilityTests::setRollbackOnly);
 
                     assertThat(context.getBean(Entries.class).count()).isZero();
-                    assertThat(output).doesNotContain("Transaction manager 'other'");
+                    assertThat(output)
+                            .doesNotContain(JtaProblem.MANAGER_REPLACED.tag(), JtaProblem.LOCAL_MANAGER.tag());
                 });
     }
 
@@ -200,7 +209,9 @@ class JtaCompatibilityTests {
                         "distlock.txn.services=order",
                         "distlock.txn.http.enabled=false",
                         "distlock.txn.log.scope=shared")
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("Transaction manager 'own'"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll(JtaProblem.LOCAL_MANAGER.tag(), "'own'"));
     }
 
     @ParameterizedTest
@@ -221,14 +232,14 @@ class JtaCompatibilityTests {
     @Test
     void nestedMethodIsReportedAtStartupAndRejectedWithARemedy(CapturedOutput output) {
         runner.withBean(Importer.class).run(context -> {
-            assertThat(output).containsOnlyOnce("Importer.importRow declares propagation NESTED");
+            assertThat(output).containsOnlyOnce(JtaProblem.NESTED_METHOD.tag()).contains("Importer.importRow");
             Importer importer = context.getBean(Importer.class);
 
             importer.importRow();
 
             assertThatExceptionOfType(NestedTransactionNotSupportedException.class)
                     .isThrownBy(() -> context.getBean(Entries.class).plain(importer::importRow))
-                    .withMessageContainingAll("importRow", "Use REQUIRED");
+                    .withMessageContainingAll(JtaProblem.NESTED_CALL.tag(), "importRow", "Use REQUIRED");
         });
     }
 
@@ -241,9 +252,23 @@ class JtaCompatibilityTests {
             entries.distributed(JtaCompatibilityTests::setRollbackOnly);
 
             assertThat(entries.count()).isEqualTo(jta ? 0 : 1);
-            assertThat(output.getAll().contains("ran SQL outside any @Transactional method"))
+            assertThat(output.getAll().contains(LocalProblem.SQL_WITHOUT_TRANSACTION.tag()))
                     .isEqualTo(!jta);
         });
+    }
+
+    @Test
+    void lockWaitOfAnUnsupportedDatabaseIsReported(CapturedOutput output) {
+        Logger logger = (Logger) LoggerFactory.getLogger(EnlistingDataSource.class);
+        logger.setLevel(Level.WARN);
+        try {
+            runner.withPropertyValues("distlock.txn.lock-wait=2s")
+                    .run(context -> context.getBean(Entries.class).both(() -> {}));
+        } finally {
+            logger.setLevel(null);
+        }
+
+        assertThat(output).containsOnlyOnce(JtaProblem.LOCK_WAIT_UNSUPPORTED.tag());
     }
 
     private static void setRollbackOnly() {

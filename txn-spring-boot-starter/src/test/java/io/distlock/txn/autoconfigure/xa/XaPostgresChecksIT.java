@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.xa;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.PostgresServer;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.ConfigurationException;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -69,6 +70,7 @@ class XaPostgresChecksIT {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
+                        .hasMessageEndingWith(DatabaseProblem.CANNOT_PREPARE.tag())
                         .isInstanceOfSatisfying(ConfigurationException.class, failure -> assertThat(failure.action())
                                 .contains("max_prepared_transactions", "restart")
                                 .doesNotContain("decision log")));

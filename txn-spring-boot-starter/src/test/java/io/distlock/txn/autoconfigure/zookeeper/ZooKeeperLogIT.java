@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperServer;
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.txn.Completion;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -12,15 +13,22 @@ import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.spi.BranchStatus;
 import java.util.concurrent.CountDownLatch;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Two applications with one log on a real ZooKeeper. */
 class ZooKeeperLogIT {
@@ -69,6 +77,28 @@ class ZooKeeperLogIT {
                             .log())
                     .isEqualTo(id.log());
         });
+    }
+
+    @Test
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void clientWithoutCredentialsIsReported(CapturedOutput output) {
+        runner.withPropertyValues(
+                        "distlock.txn.log.zookeeper.auth.credentials=", "distlock.txn.log.zookeeper.root-node=open")
+                .run(context -> context.getBean(TransactionEngines.class).engine(""));
+
+        assertThat(output).contains(DatabaseProblem.OPEN_ZOOKEEPER.tag(), zooKeeper.connectString());
+    }
+
+    @Test
+    void connectStringBesideAClientIsRejectedInStrictMode() {
+        runner.withPropertyValues("distlock.strict=true")
+                .withBean(
+                        "own",
+                        CuratorFramework.class,
+                        () -> CuratorFrameworkFactory.newClient(zooKeeper.connectString(), new RetryOneTime(1)))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(DatabaseProblem.UNUSED_CONNECT_STRING.tag()));
     }
 
     @Test

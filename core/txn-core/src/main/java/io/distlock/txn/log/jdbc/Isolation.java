@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -11,7 +12,7 @@ final class Isolation {
     /** Runs a step that must not see uncommitted rows. */
     static <T> T withoutDirtyReads(Connection connection, Steps.Step<T> step) throws SQLException {
         // PostgreSQL has no dirty reads at any level, and asking for the level costs a round trip.
-        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+        if (DatabaseProduct.POSTGRESQL.isBehind(connection)
                 || connection.getTransactionIsolation() != Connection.TRANSACTION_READ_UNCOMMITTED) {
             return step.run(connection);
         }

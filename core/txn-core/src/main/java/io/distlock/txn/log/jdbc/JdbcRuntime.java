@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.concurrent.DaemonThreads;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -13,7 +14,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -88,12 +88,7 @@ record JdbcRuntime(
     }
 
     private static ThreadFactory threads(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            // An inherited thread-local tenant would route the log to the database of that tenant.
-            Thread thread = new Thread(null, task, THREAD_NAME + name + "-" + number.incrementAndGet(), 0, false);
-            thread.setDaemon(true);
-            return thread;
-        };
+
+        return DaemonThreads.numbered(THREAD_NAME + name + "-").withoutThreadLocals();
     }
 }

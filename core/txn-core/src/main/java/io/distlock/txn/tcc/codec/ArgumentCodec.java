@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc.codec;
 
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Printable;
 import java.io.Writer;
@@ -247,9 +248,7 @@ public final class ArgumentCodec {
     }
 
     private IllegalArgumentException tooLong() {
-        return new TooLongException(
-                "Arguments of '%s' have more than %d characters of JSON, which is the limit: pass a key instead of the data"
-                        .formatted(participant, lengthMax));
+        return TccProblem.ARGUMENTS_TOO_LARGE.rejection(TooLongException::new, participant, lengthMax);
     }
 
     /** Text that was cut within an emoji ends with half of it, which is no Unicode: a database would keep a question mark instead. */

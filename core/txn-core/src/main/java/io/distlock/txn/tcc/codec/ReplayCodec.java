@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc.codec;
 
+import io.distlock.diagnostics.Problems;
 import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -27,8 +28,8 @@ public final class ReplayCodec {
         this.name = name;
         this.type = ArgumentCodec.types().constructType(type);
         this.lengthMax = lengthMax;
-        this.codec =
-                new ArgumentCodec(name, List.of(this.type), lengthMax, new ArgumentWarnings(name, false, unused -> {}));
+        this.codec = new ArgumentCodec(
+                name, List.of(this.type), lengthMax, new ArgumentWarnings(name, Problems.withDefaults(false)));
     }
 
     /** Returns why values of the type can never be restored, if that is known. */
@@ -78,6 +79,9 @@ public final class ReplayCodec {
 
     /** Names only the outermost field, because the rest of a path can contain the keys of a map. */
     private String describe(String path) {
+        if (type.isMapLikeType()) {
+            return "the class of a value in the returned map";
+        }
         String[] steps = path.split("[. (]", -1);
         return steps.length > 1 && steps[0].equals("1") && !type.isContainerType() && !type.isReferenceType()
                 ? "field '%s'".formatted(steps[1])

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -48,12 +49,12 @@ final class BorrowedConnection {
         return state;
     }
 
-    String product() throws SQLException {
-        return connection.getMetaData().getDatabaseProductName();
+    DatabaseProduct product() throws SQLException {
+        return DatabaseProduct.of(connection);
     }
 
     boolean isPostgres() throws SQLException {
-        return product().equals("PostgreSQL");
+        return product() == DatabaseProduct.POSTGRESQL;
     }
 
     /** Whether {@link #restore} has to send statements. */

@@ -1,6 +1,10 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.sql.SessionChange;
+import io.distlock.txn.sql.SessionVariable;
+import io.distlock.txn.sql.StatementText;
 import io.distlock.txn.xa.Invocations;
+import io.distlock.txn.xa.joined.StatementObserver.SessionDifference;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,9 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandleSession {
 
-    private static final Set<String> LAST_ID_FUNCTIONS = Set.of("last_insert_id", "lastval", "currval");
-
-    private final JoinedWork.Context context;
+    private final List<StatementObserver> observers;
 
     /** Includes what closed handles have left in the branch, as they would in a pooled connection. */
     private final Map<SessionVariable, Optional<Object>> values;
@@ -35,8 +37,8 @@ final class HandleSession {
     private @Nullable SessionState opaqueHome;
     private boolean hasLeftOpaqueState;
 
-    HandleSession(JoinedWork.Context context, Map<SessionVariable, Optional<Object>> inherited) {
-        this.context = context;
+    HandleSession(List<StatementObserver> observers, Map<SessionVariable, Optional<Object>> inherited) {
+        this.observers = observers;
         this.values = new LinkedHashMap<>(inherited);
         this.hasInherited = !inherited.isEmpty();
     }
@@ -53,15 +55,11 @@ final class HandleSession {
     void enter(BorrowedConnection connection) throws SQLException {
         connection.state().select(values);
         if (connection.state().hasReplacedLocalSetting()) {
-            context.warn(
-                    "changes one setting with both SET and SET LOCAL. Its connections share a session, so the local value can end early.",
-                    "Use only one of the two statements for that setting.");
+            differs(SessionDifference.SET_AND_SET_LOCAL);
         }
         if (connection.namespace().wasChanged() && connection.state().hasNamespace()) {
             connection.state().markUnknown();
-            context.warn(
-                    "selects schemas both with SQL and with setSchema or setCatalog. Its connections share a session, so a statement can use the wrong schema.",
-                    "Select and reset the schema in only one of these ways.");
+            differs(SessionDifference.SCHEMA_SELECTED_TWICE);
         }
     }
 
@@ -78,17 +76,6 @@ final class HandleSession {
                 : executeChange(state, change, autoCommit, statement);
         state.overriddenLocally(text.localSettings());
         return result;
-    }
-
-    /** For a statement whose neighbors would share its session without a distributed transaction, but now use other handles. */
-    void warnIfRequired(BorrowedConnection connection, StatementText text) throws SQLException {
-        if (SessionChange.isPossible(text)
-                && (!SessionChange.of(text, connection.product()).equals(SessionChange.NONE)
-                        || text.functions().stream().anyMatch(LAST_ID_FUNCTIONS::contains))) {
-            context.warn(
-                    "relies on session state in a method with propagation NOT_SUPPORTED. Each statement there can get another connection.",
-                    "Use REQUIRES_NEW, or @DistributedTransaction(propagation = NOT_SUPPORTED).");
-        }
     }
 
     /** A JDBC setter is about to replace the schema that SQL has selected. */
@@ -160,11 +147,12 @@ final class HandleSession {
         }
         hasLeftOpaqueState |= opaqueHome != null && !opaqueHome.equals(state);
         if (hasLeftOpaqueState && change.equals(SessionChange.NONE)) {
-            context.warn(
-                    "uses one connection for both joined and independent work, which run in different database sessions. A session lock,"
-                            + " temporary table or setting that it created with SQL applies only to one of them.",
-                    "Create and remove such state within one local transaction, or disable spring.jpa.open-in-view.");
+            differs(SessionDifference.STATE_SPLIT);
         }
+    }
+
+    private void differs(SessionDifference difference) {
+        observers.forEach(observer -> observer.sessionDiffers(difference));
     }
 
     private void revertTo(Map<SessionVariable, Optional<Object>> earlier) {

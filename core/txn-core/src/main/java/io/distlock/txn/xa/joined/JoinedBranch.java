@@ -1,21 +1,23 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.BranchWrites;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
+import io.distlock.txn.sql.SessionVariable;
+import io.distlock.txn.sql.SqlEffect;
+import io.distlock.txn.sql.StatementText;
 import io.distlock.txn.xa.BranchConnection;
-import io.distlock.txn.xa.BranchWrites;
 import io.distlock.txn.xa.DelegatingXaResource;
 import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.JoinedPool;
 import io.distlock.txn.xa.PlainSession;
 import io.distlock.txn.xa.RidingBranch;
-import io.distlock.txn.xa.SqlEffect;
 import io.distlock.txn.xa.XaBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * branch has no work to protect, it restarts instead, which also gives each local transaction its own snapshot and isolation level. Confined
  * to the thread of the transaction.
  */
-final class JoinedBranch {
+final class JoinedBranch implements StatementObserver.Branch {
 
     private static final Logger log = LoggerFactory.getLogger(JoinedBranch.class);
 
@@ -126,6 +128,11 @@ final class JoinedBranch {
         connection.begun();
     }
 
+    @Override
+    public JoinedPool pool() {
+        return pool;
+    }
+
     BorrowedConnection borrowed() {
         return borrowed;
     }
@@ -146,11 +153,17 @@ final class JoinedBranch {
         return changes > 0;
     }
 
+    @Override
+    public boolean hasOpenWork() {
+        return hasWork() && !isEnded();
+    }
+
     boolean hasWritten() {
         return hasWork() || writeCount > 0;
     }
 
-    int writeCount() {
+    @Override
+    public int writeCount() {
         return writeCount;
     }
 
@@ -163,8 +176,9 @@ final class JoinedBranch {
         return inheritedVariables;
     }
 
-    /** Its isolation level, if later local transactions share the snapshot of earlier ones at that level. MySQL takes it at the first read. */
-    int snapshotIsolation() throws SQLException {
+    /** MySQL takes the snapshot at the first read. */
+    @Override
+    public int snapshotIsolation() throws SQLException {
         return hasWork()
                         && (hasRead || session.isPostgres())
                         && !isEnded()
@@ -201,7 +215,7 @@ final class JoinedBranch {
         Savepoint savepoint = null;
         if (!isEmpty()) {
             if (!sameIsolation && (isolation != null || isWeakerThanPool())) {
-                work.context().isolationIgnored(pool);
+                work.observers().forEach(observer -> observer.isolationIgnored(this));
             }
             savepoint = borrowed.connection().setSavepoint();
             writes.savepointSet(savepoint);
@@ -211,20 +225,23 @@ final class JoinedBranch {
         return local;
     }
 
+    /** Fails if the session has left the branch, which the next statement would hide. */
+    void requireOpen() throws SQLException {
+        requireUsable();
+        connection.requireSameSession(work, work.transaction());
+        session.work().requireOpen();
+    }
+
     /**
-     * Executes a statement in the branch.
+     * Executes a statement in the branch, after {@link #requireOpen}.
      *
      * @param local null in auto-commit mode
      */
     @Nullable
     Object execute(@Nullable LocalTransaction local, StatementText text, Invocations.Call statement) throws Throwable {
-        requireUsable();
-        connection.requireSameSession(work, work.transaction());
-        session.work().requireOpen();
 
-        warnOfDifferences(local, text);
         boolean wasEmpty = isEmpty();
-        boolean mayChangeData = text.effect() != SqlEffect.READ && writes.add(text.sql());
+        boolean mayChangeData = text.effect() != SqlEffect.READ && writes.add(text);
         count(local, text);
         try {
             Object result = work.lockWaits().execute(connection.lockWait(), () -> {
@@ -235,11 +252,6 @@ final class JoinedBranch {
             });
             if (mayChangeData) {
                 writes.succeeded();
-            }
-            if (local == null) {
-                work.missedWrites().committedInBranch(pool, text.writtenTables());
-            } else {
-                local.tables.addAll(text.writtenTables());
             }
             return result;
         } catch (SQLException e) {
@@ -286,16 +298,9 @@ final class JoinedBranch {
         session.work().expose();
     }
 
-    /** Called before a rollback, which would otherwise hide that it undoes only a part of the work. */
-    void warnIfCommittedEarly() {
-        if (hasWork() && !isRolledBackByDatabase && !isEnded() && session.work().wasEnded()) {
-            log.warn(
-                    "{} rolls back, but changes in '{}' may remain, because the application ended the database transaction earlier."
-                            + " Inside a distributed transaction, use neither COMMIT statements, procedures that commit, statements"
-                            + " that commit implicitly such as TRUNCATE on MySQL, nor commit() of an unwrapped connection",
-                    work,
-                    pool.participant().name());
-        }
+    @Override
+    public boolean wasEndedByApplication() {
+        return hasOpenWork() && !isRolledBackByDatabase && session.work().wasEnded();
     }
 
     void rolledBackTo(Object savepoint) {
@@ -310,7 +315,7 @@ final class JoinedBranch {
 
     void requireCompleted() {
         if (open.stream().anyMatch(local -> local.ownChanges > 0)) {
-            doom("A connection of '%s' has changes that were neither committed nor rolled back", null);
+            reject(JoinedProblem.UNCOMMITTED_CONNECTION);
         }
     }
 
@@ -329,55 +334,6 @@ final class JoinedBranch {
             if (local != null) {
                 local.ownChanges++;
             }
-        }
-    }
-
-    private void warnOfDifferences(@Nullable LocalTransaction local, StatementText text) throws SQLException {
-        work.missedWrites().check(pool, this, text);
-        for (LocalTransaction other : open) {
-            if (!other.equals(local) && !Collections.disjoint(other.tables, text.readTables())) {
-                work.context()
-                        .warn(
-                                "reads on a second connection of '%s', which sees the uncommitted changes of the first."
-                                        .formatted(pool.participant().name()),
-                                "To read only committed rows, use propagation REQUIRES_NEW.");
-            }
-        }
-        if (writeCount > 0 && text.releasesSessionLock()) {
-            work.context()
-                    .warn(
-                            "releases a database lock before its changes commit, so the next holder can overwrite them.",
-                            "Use @DistributedLock, which is held until the outcome, or a row lock.");
-        }
-        if (session.isPostgres()) {
-            warnOfPostgresDifferences(local, text);
-        }
-    }
-
-    private void warnOfPostgresDifferences(@Nullable LocalTransaction local, StatementText text) {
-        if (text.hasUnnamedLocalSetting()) {
-            work.context()
-                    .warn(
-                            "calls set_config with arguments that hide its name or scope. A local setting then also applies to later local transactions.",
-                            "Write the name and the scope as literals, as in set_config('app.tenant', ?, true).");
-        }
-        if (local == null && !text.localSettings().isEmpty()) {
-            work.context()
-                    .warn(
-                            "makes a local setting outside any local transaction. It then also applies to later statements.",
-                            "Run the statements that need it in a @Transactional method.");
-        }
-        if (text.createsTableEmptiedAtCommit()) {
-            work.context()
-                    .warn(
-                            "creates a temporary table with ON COMMIT, which keeps its rows at a local commit. Later local transactions see them.",
-                            "Delete its rows before each use.");
-        }
-        if (SqlEffect.isCommittingScript(text.sql())) {
-            work.context()
-                    .warn(
-                            "runs a script that contains COMMIT, so a rollback does not undo its changes.",
-                            "Remove BEGIN and COMMIT from it, or run it with propagation REQUIRES_NEW.");
         }
     }
 
@@ -435,22 +391,19 @@ final class JoinedBranch {
         if (wasEmpty) {
             undoAll();
         } else {
-            doom(
-                    "A statement failed outside any local transaction, which undoes the earlier work in '%s'."
-                            + " To continue after such an error, run the statement in a @Transactional method",
-                    failure);
+            work.transaction()
+                    .setRollbackOnly(JoinedProblem.FAILED_STATEMENT.rejection(
+                            message -> new TransactionRolledBackException(message, failure),
+                            pool.participant().name(),
+                            String.valueOf(failure.getMessage())));
         }
     }
 
     private SQLException explained(SQLException rejection) {
-        return new SQLException(
-                ("The database rejects this statement in %s. The usual cause is that it would commit, as DDL, TRUNCATE and"
-                                + " procedures with their own transaction do, or that it uses a temporary table."
-                                + " Run it with REQUIRES_NEW, or outside the call: %s")
-                        .formatted(work, rejection.getMessage()),
-                rejection.getSQLState(),
-                rejection.getErrorCode(),
-                rejection);
+        return JoinedProblem.STATEMENT_REJECTED.rejection(
+                message -> new SQLException(message, rejection.getSQLState(), rejection.getErrorCode(), rejection),
+                work,
+                String.valueOf(rejection.getMessage()));
     }
 
     private boolean isWeakerThanPool() throws SQLException {
@@ -463,7 +416,7 @@ final class JoinedBranch {
     }
 
     private void undoAll() {
-        warnIfCommittedEarly();
+        work.observers().forEach(observer -> observer.beforeRollback(this));
         try {
             restart(false, null);
         } catch (SQLException e) {
@@ -533,13 +486,16 @@ final class JoinedBranch {
         }
     }
 
-    private void doom(String problem, @Nullable SQLException cause) {
-        String message = problem.formatted(pool.participant().name());
+    private void doom(String failure, SQLException cause) {
+        String message = failure.formatted(pool.participant().name());
         work.transaction()
-                .setRollbackOnly(
-                        cause == null
-                                ? new TransactionRolledBackException(message)
-                                : new TransactionRolledBackException(message + ": " + cause.getMessage(), cause));
+                .setRollbackOnly(new TransactionRolledBackException(message + ": " + cause.getMessage(), cause));
+    }
+
+    private void reject(JoinedProblem problem) {
+        work.transaction()
+                .setRollbackOnly(problem.rejection(
+                        TransactionRolledBackException::new, pool.participant().name()));
     }
 
     /** A transaction of one handle. */
@@ -549,7 +505,6 @@ final class JoinedBranch {
         private final int changesBefore = changes;
         private final int versionBefore = borrowed.state().version();
         private final LocalSettings settings = new LocalSettings();
-        private final Set<String> tables = new HashSet<>();
 
         private int ownChanges;
 
@@ -560,7 +515,7 @@ final class JoinedBranch {
         void commit() throws SQLException {
             open.remove(this);
             hasOldSnapshot = true;
-            work.missedWrites().committedInBranch(pool, tables);
+
             try {
                 requireUsable();
                 settings.restore(borrowed.connection());
@@ -580,9 +535,7 @@ final class JoinedBranch {
                 return;
             }
             if (changes != changesBefore + ownChanges || (savepoint == null && !open.isEmpty())) {
-                doom(
-                        "A local transaction of '%s' rolled back, which would also undo the work of another connection",
-                        null);
+                reject(JoinedProblem.SHARED_ROLLBACK);
             } else if (savepoint == null) {
                 undoAll();
             } else {

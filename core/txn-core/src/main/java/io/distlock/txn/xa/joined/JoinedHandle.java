@@ -1,11 +1,16 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.jdbc.SqlFailure;
+import io.distlock.txn.sql.SqlEffect;
+import io.distlock.txn.sql.StatementText;
 import io.distlock.txn.xa.ChildProxy;
 import io.distlock.txn.xa.ConnectionLockWait;
 import io.distlock.txn.xa.Invocations;
 import io.distlock.txn.xa.JoinedPool;
-import io.distlock.txn.xa.SqlEffect;
+import io.distlock.txn.xa.joined.StatementObserver.Branch;
+import io.distlock.txn.xa.joined.StatementObserver.End;
+import io.distlock.txn.xa.joined.StatementObserver.Execution;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -13,7 +18,6 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * on a pooled connection of the handle as usual. The first other statement turns that connection into the branch, which later handles share.
  * The choice is made for each local transaction, because a Hibernate session keeps its handle across them. Confined to one thread at a time.
  */
-final class JoinedHandle implements InvocationHandler {
+final class JoinedHandle implements InvocationHandler, StatementObserver.Handle {
 
     /** What decides where the next statement runs. */
     enum Role {
@@ -67,11 +71,11 @@ final class JoinedHandle implements InvocationHandler {
     private @Nullable BorrowedConnection configured;
     private boolean hasOwnTransaction;
     private int ownVersion;
-    private boolean hasIndependentWork;
+
     private @Nullable ConnectionLockWait ownLockWait;
     private JoinedBranch.@Nullable LocalTransaction local;
     private boolean hasJoined;
-    private boolean hasLocalWrites;
+
     private boolean commitsAtClose;
     private boolean closed;
 
@@ -153,7 +157,7 @@ final class JoinedHandle implements InvocationHandler {
                     return savepoint(method, arguments);
                 }
                 commitsAtClose = false;
-                end(false);
+                end(End.ROLLBACK);
             }
             case "getWarnings", "clearWarnings" -> {
                 // Hibernate calls these while it releases a handle, which must not borrow a connection.
@@ -170,59 +174,74 @@ final class JoinedHandle implements InvocationHandler {
 
     /** Executes a statement of this handle. One that precedes the branch moves there, because it would miss the branch's work. */
     @Nullable
-    Object execute(JoinedStatement statement, StatementText text, Invocations.Call unchecked) throws Throwable {
+    Object execute(JoinedStatement statement, StatementText text, Invocations.Call call) throws Throwable {
         if (closed) {
             throw new SQLException("This connection is closed", "08003");
         }
         SqlEffect effect = text.effect();
-        boolean joins = isJoining();
-        Invocations.Call execution = () -> {
-            if (joins) {
-                work.checkUse(pool, statement.connection(), text.sql());
-            } else if (role.get() != Role.ISOLATED && text.mayReadTables()) {
-                work.checkIndependentRead(pool, statement.connection(), text.sql());
-            }
-            return unchecked.run();
-        };
-        if (!joins && local == null && role.get() != Role.ISOLATED) {
-            beforeIndependent(effect);
-        }
         if (statement.isOn(own) && !needsBranch(effect) && activeBranch().isEmpty()) {
             BorrowedConnection connection = beginOnOwn();
-            work.missedWrites().check(pool, null, text);
-            if (autoCommit
-                    && !isJoining()
-                    && role.get() != Role.ISOLATED
-                    && work.context().leavesCommitsToTransaction()) {
-                session.warnIfRequired(connection, text);
-            }
-            Invocations.Call tracked = () -> session.execute(connection, text, autoCommit, execution);
-            return isJoining() ? tracked.run() : executeBesideBranch(statement, text, tracked);
+            Invocations.Call tracked = () -> session.execute(connection, text, autoCommit, call);
+            return observed(
+                    statement,
+                    text,
+                    false,
+                    isJoining() ? tracked : () -> executeBesideBranch(statement, text, tracked));
         }
         JoinedBranch branch = beginOnBranch(effect);
         if (!statement.moveTo(branch.borrowed())) {
-            throw new SQLException(
-                    "This statement was created before %s first wrote to its database. Create it again".formatted(work),
-                    "25000");
+            throw JoinedProblem.STATEMENT_BEFORE_BRANCH.rejection(message -> new SQLException(message, "25000"), work);
         }
         if (statement.isUpdatable()) {
             branch.writes().addUndetermined();
         }
-        boolean writes = effect == SqlEffect.WRITE || !text.writtenTables().isEmpty();
-        if (writes && autoCommit) {
-            List<String> tables = text.readTables();
-            if (!tables.isEmpty()) {
-                work.context().beforeAutoCommittedWrite(tables::contains);
-            }
-            warnIfInsideOtherTransaction();
-        } else if (autoCommit && text.isCall()) {
-            work.context().beforeAutoCommittedWrite(table -> true);
-        }
-        hasLocalWrites |= writes && !autoCommit;
-        return branch.execute(local, text, () -> session.execute(branch.borrowed(), text, autoCommit, execution));
+        branch.requireOpen();
+        return observed(
+                statement,
+                text,
+                true,
+                () -> branch.execute(local, text, () -> session.execute(branch.borrowed(), text, autoCommit, call)));
     }
 
-    private boolean isJoining() {
+    private @Nullable Object observed(
+            JoinedStatement statement, StatementText text, boolean isInBranch, Invocations.Call call) throws Throwable {
+        Execution execution = new Execution(
+                this, text, statement.connection(), work.branchOf(pool).map(Branch.class::cast), isInBranch);
+        for (StatementObserver observer : work.observers()) {
+            observer.beforeStatement(execution);
+        }
+        Object result = call.run();
+        work.observers().forEach(observer -> observer.afterStatement(execution));
+        return result;
+    }
+
+    @Override
+    public JoinedPool pool() {
+        return pool;
+    }
+
+    @Override
+    public boolean isAutoCommit() {
+        return autoCommit;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return readOnly != null;
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return role.get() == Role.ISOLATED;
+    }
+
+    @Override
+    public boolean isInJoinedTransaction() {
+        return isInJoinedTransaction;
+    }
+
+    @Override
+    public boolean isJoining() {
         return isInJoinedTransaction
                 || switch (role.get()) {
                     case BY_CONTEXT -> work.context().isJoining();
@@ -231,38 +250,13 @@ final class JoinedHandle implements InvocationHandler {
                 };
     }
 
-    /** Code that commits on a second connection usually does so to outlast a rollback of the first. */
-    private void warnIfInsideOtherTransaction() {
-        for (JoinedHandle other : work.handles()) {
-            if (!other.equals(this)
-                    && other.pool.equals(pool)
-                    && (other.isInJoinedTransaction || other.hasLocalWrites)) {
-                work.context()
-                        .warn(
-                                "commits on a second connection of '%s' inside a local transaction. That work joins too, so a rollback undoes it."
-                                        .formatted(pool.participant().name()),
-                                "If it must remain, such as the allocation of IDs, run it with propagation REQUIRES_NEW.");
-            }
-        }
-    }
-
-    private void beforeIndependent(SqlEffect effect) {
-        boolean mayWrite = effect != SqlEffect.READ && readOnly == null;
-        if (mayWrite || work.branchOf(pool).filter(JoinedBranch::hasWork).isPresent()) {
-            work.context().beforeIndependentWork(pool);
-        }
-        hasIndependentWork |= mayWrite && !autoCommit;
-    }
-
     /** Independent work would wait in vain for a row that the branch has locked. */
     private @Nullable Object executeBesideBranch(
             JoinedStatement statement, StatementText text, Invocations.Call execution) throws Throwable {
-        if (work.branchOf(pool)
-                .filter(branch -> branch.hasWork() && !branch.isEnded())
-                .isEmpty()) {
+        if (work.branchOf(pool).filter(JoinedBranch::hasOpenWork).isEmpty()) {
             return execution.run();
         }
-        work.missedWrites().writtenIndependently(pool, text.writtenTables());
+
         if (hasOwnTransaction) {
             return executeWithLockWait(execution);
         }
@@ -305,7 +299,7 @@ final class JoinedHandle implements InvocationHandler {
             return statement.run();
         } catch (SQLException e) {
             if (SqlFailure.of(e) == SqlFailure.LOCK_TIMEOUT) {
-                work.context().independentWorkTimedOut(pool);
+                work.observers().forEach(observer -> observer.lockWaitExpired(this));
             }
             throw e;
         }
@@ -313,14 +307,16 @@ final class JoinedHandle implements InvocationHandler {
 
     private Object createStatement(Connection proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
-        if (role.get() != Role.ISOLATED) {
+        if (!isIsolated()) {
             work.context().beforeStatement();
         }
-        SqlEffect effect = SqlEffect.ofCreation(method, arguments);
+        StatementText text = new StatementText(
+                SqlEffect.ofCreation(method, arguments),
+                arguments != null && arguments[0] instanceof String sql ? sql : "");
         // A prepared statement can write a large object before it is executed.
         boolean isPrepared = !method.getName().equals("createStatement");
-        BorrowedConnection target = isPrepared ? begin(effect) : configure(current());
-        return JoinedStatement.create(this, proxy, target, method, arguments);
+        BorrowedConnection target = isPrepared ? begin(text.effect()) : configure(current());
+        return JoinedStatement.create(this, proxy, target, method, arguments, text);
     }
 
     /** Selects the connection for an operation, and begins the local transaction there. */
@@ -474,38 +470,30 @@ final class JoinedHandle implements InvocationHandler {
     private void setAutoCommit(boolean value) throws SQLException {
         commitsAtClose = false;
         if (value && !autoCommit) {
-            end(true);
+            end(End.COMMIT);
         }
         autoCommit = value;
         isInJoinedTransaction |= !value && work.context().isBeginningJoined();
     }
 
-    /** A lazy proxy obtains the handle after its transaction began, so only the commit shows where its work belonged. */
     private void commit() throws SQLException {
-        if (role.get() != Role.ISOLATED) {
-            work.context().beforeLocalCommit();
-        }
-        if (hasIndependentWork && isJoining()) {
-            work.context().independentWorkCommits(pool);
-        }
+        work.observers().forEach(observer -> observer.beforeCommit(this));
         commitsAtClose = false;
-        end(true);
+        end(End.COMMIT);
     }
 
-    private void end(boolean commit) throws SQLException {
+    private void end(End end) throws SQLException {
+        boolean commit = end != End.ROLLBACK;
         if (autoCommit) {
             throw new SQLException(
                     "Cannot %s when auto-commit is enabled".formatted(commit ? "commit" : "roll back"), "25P01");
         }
-        if (commit && hasLocalWrites) {
-            warnIfInsideOtherTransaction();
-        }
-        hasLocalWrites = false;
+        work.observers().forEach(observer -> observer.localEnding(this, end));
         session.transactionEnded(commit);
         JoinedBranch.LocalTransaction ending = local;
         local = null;
         isInJoinedTransaction = false;
-        hasIndependentWork = false;
+
         try {
             if (ending != null && commit) {
                 ending.commit();
@@ -546,13 +534,11 @@ final class JoinedHandle implements InvocationHandler {
         }
         closed = true;
         work.handles().remove(this);
-        if (commitsAtClose && (hasLocalWrites || hasIndependentWork)) {
-            work.context().closedWithoutCommit(pool);
-        }
+
         BorrowedConnection borrowed = own;
         try (Connection unused = borrowed == null ? null : borrowed.connection()) {
             if (!autoCommit) {
-                end(commitsAtClose);
+                end(commitsAtClose ? End.CLOSE : End.ROLLBACK);
             }
             session.close();
             if (hasJoined) {

@@ -1,8 +1,9 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.txn.sql.SqlEffect;
+import io.distlock.txn.sql.StatementText;
 import io.distlock.txn.xa.ChildProxy;
 import io.distlock.txn.xa.Invocations;
-import io.distlock.txn.xa.SqlEffect;
 import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.InvocationHandler;
@@ -26,7 +27,9 @@ final class JoinedStatement implements InvocationHandler {
     private final JoinedHandle owner;
     private final Connection handle;
     private final Call creation;
-    private final SqlEffect created;
+
+    /** For a plain statement, only its least effect. */
+    private final StatementText created;
 
     /** The last call for each setting and parameter, and the SQL of the pending batch. A move repeats them. */
     private final Map<Object, Call> settings = new LinkedHashMap<>();
@@ -41,12 +44,13 @@ final class JoinedStatement implements InvocationHandler {
     private SqlEffect batch = SqlEffect.READ;
     private boolean isMovable = true;
 
-    private JoinedStatement(JoinedHandle owner, Connection handle, BorrowedConnection connection, Call creation)
+    private JoinedStatement(
+            JoinedHandle owner, Connection handle, BorrowedConnection connection, Call creation, StatementText created)
             throws Throwable {
         this.owner = owner;
         this.handle = handle;
         this.creation = creation;
-        this.created = SqlEffect.ofCreation(creation.method, creation.arguments);
+        this.created = created;
         this.connection = connection;
         this.statement = (Statement) Objects.requireNonNull(creation.on(connection.connection()));
     }
@@ -57,12 +61,13 @@ final class JoinedStatement implements InvocationHandler {
             Connection handle,
             BorrowedConnection connection,
             Method creator,
-            @Nullable Object @Nullable [] arguments)
+            @Nullable Object @Nullable [] arguments,
+            StatementText created)
             throws Throwable {
         return Proxy.newProxyInstance(
                 JoinedStatement.class.getClassLoader(),
                 new Class<?>[] {creator.getReturnType()},
-                new JoinedStatement(owner, handle, connection, new Call(creator, arguments)));
+                new JoinedStatement(owner, handle, connection, new Call(creator, arguments), created));
     }
 
     @Override
@@ -124,9 +129,9 @@ final class JoinedStatement implements InvocationHandler {
 
     private @Nullable Object execute(Call call) throws Throwable {
         boolean isBatch = call.method.getName().endsWith("Batch");
-        SqlEffect effect = created.and(isBatch ? batch : SqlEffect.ofArguments(call.arguments));
+
         try {
-            return owner.execute(this, new StatementText(effect, sqlOf(call, isBatch)), () -> call.on(statement));
+            return owner.execute(this, textOf(call, isBatch), () -> call.on(statement));
         } finally {
             if (isBatch) {
                 batched.clear();
@@ -134,11 +139,14 @@ final class JoinedStatement implements InvocationHandler {
         }
     }
 
-    private String sqlOf(Call execution, boolean isBatch) {
+    private StatementText textOf(Call execution, boolean isBatch) {
         if (isBatch && !batched.isEmpty()) {
-            return batched.stream().map(Call::sql).collect(Collectors.joining("\n;"));
+            return new StatementText(
+                    created.effect().and(batch), batched.stream().map(Call::sql).collect(Collectors.joining("\n;")));
         }
-        return execution.arguments == null ? creation.sql() : execution.sql();
+        return execution.arguments == null
+                ? created
+                : new StatementText(created.effect().and(SqlEffect.ofArguments(execution.arguments)), execution.sql());
     }
 
     private @Nullable Object forward(Call call) throws Throwable {

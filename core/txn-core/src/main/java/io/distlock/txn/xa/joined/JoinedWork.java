@@ -1,15 +1,19 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.txn.Transaction;
+import io.distlock.txn.conflict.TableConflicts;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
+import io.distlock.txn.sql.SessionVariable;
 import io.distlock.txn.xa.JoinedPool;
 import io.distlock.txn.xa.LockWaits;
-import io.distlock.txn.xa.TableConflicts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,45 +46,17 @@ public final class JoinedWork {
         /** Called before a statement is created, or joined work unwraps the driver's connection. */
         void beforeStatement();
 
-        /** Called before a statement in auto-commit mode writes to the branch, with a test of the tables whose existing rows it may use, in lower case. */
-        void beforeAutoCommittedWrite(Predicate<String> tables);
-
-        /** Called before the application or its manager commits a handle. */
-        void beforeLocalCommit();
-
         /** The log, if the branch of this pool can record the decision instead of being prepared. */
         Optional<JdbcDecisionLog> logIn(JoinedPool pool);
 
         /** Enlists the branch that records the decision. */
         void enlist(LocalBranch branch);
 
-        /** A statement outside the branch is about to write, or to miss the branch's writes. May throw. */
-        void beforeIndependentWork(JoinedPool pool);
-
-        /** A joined local transaction is about to commit statements that ran outside the branch. May throw. */
-        void independentWorkCommits(JoinedPool pool);
-
         /** How long an independent transaction waits for a row lock while the branch of its pool has work. */
         Duration independentLockWait();
 
-        /** That wait has expired. */
-        void independentWorkTimedOut(JoinedPool pool);
-
-        /** A local transaction cannot get its isolation level, because the branch already has work. May throw. */
-        void isolationIgnored(JoinedPool pool);
-
         /** Whether the calling code, such as an ID generator, relies on its own commit without declaring an independent transaction. */
         boolean isCalledByIsolatedWork();
-
-        /** A handle with writes is closed without a commit, and {@linkplain #leavesCommitsToTransaction keeps them}. */
-        void closedWithoutCommit(JoinedPool pool);
-
-        /**
-         * Logs once that code can behave differently than it does alone.
-         *
-         * @param problem continues a sentence whose subject is the transaction
-         */
-        void warn(String problem, String remedy);
     }
 
     /** Identifies a handle through {@link Connection#isWrapperFor}. */
@@ -92,16 +68,19 @@ public final class JoinedWork {
     private final Map<JoinedPool, JoinedBranch> branches = new LinkedHashMap<>();
     private final Set<JoinedHandle> handles = new HashSet<>();
     private final Map<JoinedPool, TableConflicts> conflicts = new HashMap<>();
-    private final MissedWrites missedWrites;
+    private final List<StatementObserver> observers = new ArrayList<>();
     private int withdrawableBranches;
     private boolean isCommitting;
-    private boolean isEnding;
 
     public JoinedWork(Transaction transaction, Context context) {
         this.transaction = transaction;
         this.context = context;
         this.lockWaits = new LockWaits(transaction);
-        this.missedWrites = new MissedWrites(context);
+    }
+
+    /** Adds a check, before the first connection is requested. */
+    public void addObserver(StatementObserver observer) {
+        observers.add(observer);
     }
 
     public LockWaits lockWaits() {
@@ -120,7 +99,7 @@ public final class JoinedWork {
         return JoinedHandle.open(
                 this,
                 pool,
-                new HandleSession(context, inherited),
+                new HandleSession(observers, inherited),
                 () -> isIsolated && context.isCalledByIsolatedWork()
                         ? JoinedHandle.Role.ISOLATED
                         : JoinedHandle.Role.BY_CONTEXT);
@@ -129,7 +108,7 @@ public final class JoinedWork {
     /** Returns a handle whose statements join the branch, whatever the context says. */
     public Connection getBranchConnection(JoinedPool pool) throws SQLException {
         Connection handle =
-                JoinedHandle.open(this, pool, new HandleSession(context, Map.of()), () -> JoinedHandle.Role.BRANCH);
+                JoinedHandle.open(this, pool, new HandleSession(observers, Map.of()), () -> JoinedHandle.Role.BRANCH);
         handle.setAutoCommit(true);
         return handle;
     }
@@ -146,7 +125,7 @@ public final class JoinedWork {
         return branches.values().stream().anyMatch(JoinedBranch::hasWritten);
     }
 
-    /** See {@link io.distlock.txn.xa.BranchWrites#mayInclude}. */
+    /** See {@link io.distlock.txn.conflict.BranchWrites#mayInclude}. */
     public boolean mayHaveWritten(Predicate<String> tables, boolean includesInserts) {
         return branches.values().stream()
                 .anyMatch(branch -> branch.hasWork() && branch.writes().mayInclude(tables, includesInserts));
@@ -209,44 +188,35 @@ public final class JoinedWork {
         verifyWrites();
     }
 
-    /** Called last before the transaction ends. Warns of committed work that a rollback cannot undo; a commit fails for such work. */
+    /** Called last before the transaction ends. */
     public void ending() {
-        isEnding = true;
-        missedWrites.clear();
-        if (!isCommitting || transaction.rollbackCause().isPresent()) {
-            branches.values().forEach(JoinedBranch::warnIfCommittedEarly);
+        for (StatementObserver observer : observers) {
+            observer.ending();
+            if (!isCommitting || transaction.rollbackCause().isPresent()) {
+                branches.values().forEach(observer::beforeRollback);
+            }
         }
     }
 
-    Transaction transaction() {
+    public Transaction transaction() {
         return transaction;
     }
 
-    Context context() {
+    List<StatementObserver> observers() {
+        return observers;
+    }
+
+    public Context context() {
         return context;
     }
 
-    MissedWrites missedWrites() {
-        return missedWrites;
+    /** The open handles. */
+    public Collection<StatementObserver.Handle> openHandles() {
+        return Collections.unmodifiableSet(handles);
     }
 
-    /** The open handles. */
     Set<JoinedHandle> handles() {
         return handles;
-    }
-
-    /** Reports a statement that would miss the writes of another call. */
-    void checkUse(JoinedPool pool, Connection connection, String sql) {
-        if (transaction instanceof AdoptingTransaction adopting) {
-            conflictsOf(pool).check(adopting.writes(), pool.database(), connection, sql);
-        }
-    }
-
-    /** Warns of a statement in independent work that would miss the writes of another call. */
-    void checkIndependentRead(JoinedPool pool, Connection connection, String sql) {
-        if (!isEnding && transaction instanceof AdoptingTransaction adopting) {
-            conflictsOf(pool).warn(adopting.writes(), pool.database(), connection, sql);
-        }
     }
 
     Optional<JoinedBranch> branchOf(JoinedPool pool) {
@@ -267,7 +237,8 @@ public final class JoinedWork {
         return branch;
     }
 
-    private TableConflicts conflictsOf(JoinedPool pool) {
+    /** The same object records the reads that a call reports to its caller. */
+    public TableConflicts conflictsOf(JoinedPool pool) {
         return conflicts.computeIfAbsent(pool, JoinedPool::newTableConflicts);
     }
 

@@ -7,9 +7,6 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,33 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalSettings {
 
-    private static final Pattern CHANGE = Pattern.compile(
-            "\\bset\\s++local\\s++\"?(time\\s++zone|session\\s++authorization|[\\w.]++)"
-                    + "|\\bset_config\\s*+\\(\\s*+'([\\w.]++)'\\s*+,(?:[^()',]++|'[^']*+'|\\([^()]*+\\)){1,20}+,\\s*+true\\s*+\\)",
-            Pattern.CASE_INSENSITIVE);
-
-    private static final Pattern NOT_FOR_SESSION = Pattern.compile(
-            "\\bset_config\\s*+\\((?!(?:[^()']|'[^']*+'|\\([^()]*+\\)){1,200}?,\\s*+false\\s*+\\))",
-            Pattern.CASE_INSENSITIVE);
-
     private record Setting(String name, @Nullable String value) {}
 
     /** The last change comes first. */
     private final Deque<Setting> originals = new ArrayDeque<>();
-
-    /** The settings that the statement names in {@code SET LOCAL} or {@code set_config(…, true)}, if they can be changed back. */
-    static List<String> namesIn(String sql) {
-        return CHANGE.matcher(sql)
-                .results()
-                .map(LocalSettings::nameOf)
-                .filter(name -> !name.matches("transaction(_isolation|_read_only|_deferrable)?"))
-                .toList();
-    }
-
-    /** Whether a {@code set_config} call may be local, although {@link #namesIn} does not find its setting. */
-    static boolean hasUnnamedIn(String sql) {
-        return NOT_FOR_SESSION.matcher(CHANGE.matcher(sql).replaceAll(" ")).find();
-    }
 
     /** Reads the current values, before a statement changes them. */
     void remember(Connection connection, List<String> names) throws SQLException {
@@ -76,19 +50,5 @@ final class LocalSettings {
                 return row.getString(1);
             }
         }
-    }
-
-    private static String nameOf(MatchResult change) {
-        return canonical(change.group(1) != null ? change.group(1) : change.group(2));
-    }
-
-    /** The name by which {@code current_setting} knows a setting. */
-    static String canonical(String written) {
-        String name = written.toLowerCase(Locale.ROOT).replaceAll("\\s+", "_");
-        return switch (name) {
-            case "time_zone" -> "timezone";
-            case "schema" -> "search_path";
-            default -> name;
-        };
     }
 }

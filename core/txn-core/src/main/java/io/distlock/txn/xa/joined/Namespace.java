@@ -1,5 +1,6 @@
 package io.distlock.txn.xa.joined;
 
+import io.distlock.jdbc.DatabaseProduct;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -62,8 +63,7 @@ final class Namespace {
 
     private Original original() throws SQLException {
         if (original == null) {
-            boolean isPostgres =
-                    connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
+            boolean isPostgres = DatabaseProduct.POSTGRESQL.isBehind(connection);
             original = new Original(
                     connection.getCatalog(), isPostgres ? searchPath() : connection.getSchema(), isPostgres);
         }

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.jdbc.DriverConnection;
+import io.distlock.txn.sql.SessionVariable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;

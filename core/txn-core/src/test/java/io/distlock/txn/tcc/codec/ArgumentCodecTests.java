@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Arrays;
@@ -104,7 +106,7 @@ class ArgumentCodecTests {
         assertThatThrownBy(() -> codec(String.class).encode(List.of("x".repeat(1024 * 1024))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Arguments of 'p' have more than 1000 characters of JSON, which is the limit:"
-                        + " pass a key instead of the data");
+                        + " pass a key instead of the data " + TccProblem.ARGUMENTS_TOO_LARGE.tag());
     }
 
     @Test
@@ -175,7 +177,7 @@ class ArgumentCodecTests {
     }
 
     private static ArgumentCodec strictCodec(List<JavaType> types, int lengthMax) {
-        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", true, warning -> {}));
+        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults(true)));
     }
 
     private static ArgumentCodec codec(Class<?>... types) {

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.simulation.Seeds;
 import io.distlock.simulation.check.FormatChecker;
 import io.distlock.simulation.check.RandomText;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.LoggedProblems;
 import io.distlock.txn.TransactionId;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -49,11 +52,15 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
 
 /** An argument comes back as it was, or is refused when it is recorded. */
 class ArgumentTypesTests {
+
+    @RegisterExtension
+    final LoggedProblems logged = new LoggedProblems();
 
     private static final int ROUNDS = 200;
 
@@ -302,14 +309,16 @@ class ArgumentTypesTests {
     void removedFieldIsNamedUnlessItHasAnAliasOrIsComputed() {
         BranchId branch = new BranchId(new TransactionId("0".repeat(16), "0".repeat(16), 1), "1", "p");
         String text = codec(Holder.class).encode(List.of(new Holder("apple")));
-        List<String> warnings = new ArrayList<>();
 
-        lenientCodec(Renamed.class, warnings).decodeFor(branch, text);
-        lenientCodec(Child.class, warnings).decodeFor(branch, codec(Child.class).encode(List.of(new Child("a"))));
-        assertThat(warnings).isEmpty();
+        lenientCodec(Renamed.class).decodeFor(branch, text);
+        lenientCodec(Child.class).decodeFor(branch, codec(Child.class).encode(List.of(new Child("a"))));
+        assertThat(logged.all()).isEmpty();
 
-        lenientCodec(Nested.class, warnings).decodeFor(branch, text);
-        assertThat(warnings).singleElement().asString().contains(branch.toString(), "[1.value]");
+        lenientCodec(Nested.class).decodeFor(branch, text);
+        assertThat(logged.of(TccProblem.FIELD_REMOVED))
+                .singleElement()
+                .asString()
+                .contains(branch.toString(), "[1.value]");
     }
 
     private static Object untyped(Random random, int depth) {
@@ -328,28 +337,32 @@ class ArgumentTypesTests {
         };
     }
 
-    private static ArgumentCodec lenientCodec(Class<?> type, List<String> warnings) {
+    private static ArgumentCodec lenientCodec(Class<?> type) {
         return new ArgumentCodec(
                 "p",
                 List.of(ArgumentCodec.types().constructType(type)),
                 1000,
-                new ArgumentWarnings("p", false, warnings::add));
+                new ArgumentWarnings("p", Problems.withDefaults(false)));
     }
 
-    private static void refuse(Object argument, String where) {
+    private void refuse(Object argument, String where) {
         Class<?> declared = argument instanceof GiftBox ? Box.class : argument.getClass();
-        List<String> warnings = new ArrayList<>();
-        ArgumentCodec lenient = lenientCodec(declared, warnings);
+        int before = logged.all().size();
+        ArgumentCodec lenient = lenientCodec(declared);
         lenient.encode(List.of(argument));
         lenient.encode(List.of(argument));
-        assertThat(warnings).singleElement().asString().contains("argument " + where + " ");
+        assertThat(logged.of(TccProblem.ARGUMENT_CHANGED))
+                .hasSize(before + 1)
+                .last()
+                .asString()
+                .contains("argument " + where + " ");
         assertThatThrownBy(() -> codec(declared).encode(List.of(argument)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("argument " + where + " ");
     }
 
     private static ArgumentCodec strictCodec(List<JavaType> types, int lengthMax) {
-        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", true, warning -> {}));
+        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults(true)));
     }
 
     private static ArgumentCodec codec(Class<?> type) {

@@ -3,6 +3,7 @@ package io.distlock.consensus.autoconfigure.zookeeper;
 import io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
 import io.distlock.consensus.autoconfigure.ConsensusProperties;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.zookeeper.ZooKeeperRuntimeHints;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.ZooKeeper;
@@ -25,6 +26,6 @@ public final class ConsensusZooKeeperAutoConfiguration {
     @ConditionalOnMissingBean
     ZooKeeperAcceptorNodeFactory zooKeeperAcceptorNodeFactory(
             ConsensusProperties properties, ConfigurableListableBeanFactory beans) {
-        return new ZooKeeperAcceptorNodeFactory(properties, beans.getBeanClassLoader());
+        return new ZooKeeperAcceptorNodeFactory(properties, beans.getBeanClassLoader(), ApplicationProblems.of(beans));
     }
 }

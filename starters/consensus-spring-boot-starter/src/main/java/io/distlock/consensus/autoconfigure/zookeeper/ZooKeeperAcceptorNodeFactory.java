@@ -7,6 +7,8 @@ import io.distlock.consensus.autoconfigure.ConsensusProperties;
 import io.distlock.consensus.spi.AcceptorNode;
 import io.distlock.consensus.zookeeper.ZooKeeperAcceptorNode;
 import io.distlock.consensus.zookeeper.ZooKeeperAcceptorOptions;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.ConsensusProblem;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
 import java.time.Duration;
@@ -30,10 +32,12 @@ final class ZooKeeperAcceptorNodeFactory implements AcceptorNodeFactory {
     private static final int ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 
     private final ConsensusProperties properties;
+    private final Problems problems;
     private final @Nullable ClassLoader classLoader;
 
-    ZooKeeperAcceptorNodeFactory(ConsensusProperties properties, @Nullable ClassLoader classLoader) {
+    ZooKeeperAcceptorNodeFactory(ConsensusProperties properties, @Nullable ClassLoader classLoader, Problems problems) {
         this.properties = properties;
+        this.problems = problems;
         this.classLoader = classLoader;
     }
 
@@ -73,9 +77,7 @@ final class ZooKeeperAcceptorNodeFactory implements AcceptorNodeFactory {
         if (StringUtils.hasText(node.username())) {
             builder.login("digest", node.username() + ":" + node.password()).ownNodes();
         } else {
-            log.warn(
-                    "Every client that reaches ZooKeeper at {} can change registers: set username and password of the node",
-                    connectString(node));
+            problems.report(ConsensusProblem.OPEN_ZOOKEEPER, connectString(node));
         }
         if (node.sslBundle() != null) {
             builder.tls(node.sslBundle());

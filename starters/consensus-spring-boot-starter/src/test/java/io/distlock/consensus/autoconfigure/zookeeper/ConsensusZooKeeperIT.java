@@ -13,14 +13,18 @@ import io.distlock.devservers.RedisOptions;
 import io.distlock.devservers.RedisServers;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperNode;
+import io.distlock.diagnostics.catalog.ConsensusProblem;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** A group of one ensemble and two Redis servers. */
 class ConsensusZooKeeperIT {
@@ -56,6 +60,25 @@ class ConsensusZooKeeperIT {
                                 .isInstanceOfSatisfying(Chosen.class, chosen -> assertThat(chosen.value())
                                         .contains("COMMIT"));
                     });
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void ensembleWithoutALoginIsReported(CapturedOutput output) {
+        try (ZooKeeperNode ensemble = ZooKeeperNode.start();
+                RedisServers redis =
+                        RedisServers.start(2, RedisOptions.defaults().withAppendOnly())) {
+            runner.withPropertyValues(
+                            "distlock.consensus.bootstrap=true",
+                            "distlock.consensus.timeout=30s",
+                            "distlock.consensus.nodes.a.url=" + redis.node(0).uri(),
+                            "distlock.consensus.nodes.b.url=" + redis.node(1).uri(),
+                            "distlock.consensus.nodes.c.url=zookeeper://" + ensemble.connectString())
+                    .run(context -> assertThat(decide(context.getBean(Register.class), "COMMIT"))
+                            .isInstanceOf(Chosen.class));
+
+            assertThat(output).contains(ConsensusProblem.OPEN_ZOOKEEPER.tag(), ensemble.connectString());
         }
     }
 

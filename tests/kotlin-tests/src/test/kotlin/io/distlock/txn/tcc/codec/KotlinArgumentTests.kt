@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator
 import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonProperty
 import com.fasterxml.jackson.annotation.JsonValue
+import io.distlock.diagnostics.Problems
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatIllegalStateException
 import org.junit.jupiter.api.DynamicTest.dynamicTest
@@ -97,5 +98,5 @@ class KotlinArgumentTests {
         codec(T::class.java).decode("""{"version":1,"arguments":[$json]}""").single()
 
     private fun codec(type: Class<*>) =
-        ArgumentCodec("stock", listOf(ArgumentCodec.types().constructType(type)), 1000, ArgumentWarnings("stock", true) {})
+        ArgumentCodec("stock", listOf(ArgumentCodec.types().constructType(type)), 1000, ArgumentWarnings("stock", Problems.withDefaults(true)))
 }

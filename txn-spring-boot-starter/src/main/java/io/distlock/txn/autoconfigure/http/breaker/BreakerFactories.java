@@ -1,12 +1,11 @@
 package io.distlock.txn.autoconfigure.http.breaker;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.CallProblem;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -16,9 +15,7 @@ import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
 import org.springframework.core.NativeDetector;
 
 /** Proxies circuit breaker factories so that they create transaction-aware breakers. The beans keep their concrete types. */
-record BreakerFactories(Supplier<BreakerRuns> runs, StrictMode strict) implements BeanPostProcessor {
-
-    private static final Log logger = LogFactory.getLog(BreakerFactories.class);
+record BreakerFactories(Supplier<BreakerRuns> runs, Problems problems) implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -26,11 +23,7 @@ record BreakerFactories(Supplier<BreakerRuns> runs, StrictMode strict) implement
             return bean;
         }
         if (Modifier.isFinal(bean.getClass().getModifiers()) || NativeDetector.inNativeImage()) {
-            strict.report(
-                    logger,
-                    "Circuit breaker factory '%s' cannot be proxied, so its threads and fallbacks bypass distributed transactions."
-                            .formatted(name),
-                    "Do not use its breakers for calls to participating services.");
+            problems.report(CallProblem.BREAKER_FACTORY, name);
             return bean;
         }
         return proxy(bean, invocation -> {

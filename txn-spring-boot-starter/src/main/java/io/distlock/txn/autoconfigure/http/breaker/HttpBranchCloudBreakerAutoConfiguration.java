@@ -1,16 +1,16 @@
 package io.distlock.txn.autoconfigure.http.breaker;
 
-import io.distlock.spring.settings.StrictMode;
+import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.PropagationPolicy;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Keeps calls in their transaction when they pass through Spring Cloud CircuitBreaker. */
@@ -25,7 +25,8 @@ public final class HttpBranchCloudBreakerAutoConfiguration {
     }
 
     @Bean
-    static BreakerFactories httpBranchBreakerFactories(ObjectProvider<BreakerRuns> runs, Environment environment) {
-        return new BreakerFactories(SingletonSupplier.of(() -> runs.getObject())::obtain, StrictMode.of(environment));
+    static BreakerFactories httpBranchBreakerFactories(ObjectProvider<BreakerRuns> runs, BeanFactory beans) {
+        return new BreakerFactories(
+                SingletonSupplier.of(() -> runs.getObject())::obtain, ApplicationProblems.of(beans));
     }
 }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.discovery;
 
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
 import java.net.URI;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -19,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * The cache of the service registry, for requests and commands. It reads the instances of the targets in the background from startup on, so
@@ -33,7 +34,7 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
     private final List<URI> configured;
     private final LongSupplier nanoTime;
     private final Map<String, KnownInstances> services = new ConcurrentHashMap<>();
-    private final CustomizableThreadFactory threads = new CustomizableThreadFactory("distlock-txn-discovery-");
+    private final ThreadFactory threads = DaemonThreads.numbered("distlock-txn-discovery-");
     private final ExecutorService lookups = Executors.newCachedThreadPool(threads); // bounded for each service
     private volatile @Nullable ScheduledExecutorService timer;
 
@@ -42,7 +43,6 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
         this.clients = clients;
         this.configured = configured;
         this.nanoTime = nanoTime;
-        threads.setDaemon(true);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -24,8 +25,6 @@ final class BlockingRequest extends HttpServletRequestWrapper {
     }
 
     private static IllegalStateException notHere() {
-        return new IllegalStateException(
-                "A call of a distributed transaction cannot be completed on another thread, as happens when a handler returns a"
-                        + " Callable, CompletionStage, DeferredResult or reactive type: its branch belongs to this one");
+        return CallProblem.ASYNCHRONOUS_HANDLER.rejection(IllegalStateException::new);
     }
 }

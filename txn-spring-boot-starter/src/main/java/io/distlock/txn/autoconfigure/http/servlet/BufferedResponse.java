@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.servlet;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
@@ -169,9 +170,7 @@ final class BufferedResponse extends HttpServletResponseWrapper {
         private void requireSpace(int length) throws IOException {
             if (length > bytesMax - body.size()) {
                 tooLong = true;
-                throw new IOException(
-                        "The response of a call of a distributed transaction is longer than the %d bytes of distlock.txn.http.server.max-response-size"
-                                .formatted(bytesMax));
+                throw CallProblem.RESPONSE_TOO_LARGE.rejection(IOException::new, bytesMax);
             }
         }
 

@@ -5,6 +5,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.callin
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
@@ -16,8 +17,7 @@ import reactor.core.scheduler.Schedulers;
 /** A {@code WebClient} request that an operator builds runs on another thread, outside the transaction. */
 class ChainedRequestTests {
 
-    private static final String WARNING =
-            "Transaction 'order' calls service 'stock' with a WebClient request that was built inside an operator";
+    private static final String WARNING = CallProblem.CHAINED_REQUEST.tag();
 
     @AutoClose
     private final StubServer stock = StubServer.plain();
@@ -30,14 +30,14 @@ class ChainedRequestTests {
         run(client -> post(client, "/echo").flatMap(first -> post(client, "/second")));
 
         assertThat(stock.requests("/second")).singleElement().matches(request -> !request.hasTransaction());
-        assertThat(warnings.text()).contains(WARNING);
+        assertThat(warnings.text()).contains(WARNING, "Transaction 'order' calls service 'stock'");
     }
 
     @Test
     void requestBuiltAfterAFailureIsReported() {
         run(client -> post(client, "/cut").onErrorResume(failure -> post(client, "/second")));
 
-        assertThat(warnings.text()).contains(WARNING);
+        assertThat(warnings.text()).contains(WARNING, "Transaction 'order' calls service 'stock'");
     }
 
     @Test

@@ -14,6 +14,7 @@ import feign.RequestLine;
 import feign.Response;
 import io.distlock.devservers.Certificates;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
@@ -167,7 +168,7 @@ class ClientSettingsTests {
                 .run(context -> inTransaction(context, Client.REST_CLIENT.post(context, stock.url() + "/take")));
 
         assertThat(stock.requests("/take")).singleElement().matches(Received::hasTransaction);
-        assertThat(warnings.text()).containsOnlyOnce("rejects the settings");
+        assertThat(warnings.text()).containsOnlyOnce(CallProblem.SETTINGS_REJECTED.tag());
     }
 
     @ParameterizedTest

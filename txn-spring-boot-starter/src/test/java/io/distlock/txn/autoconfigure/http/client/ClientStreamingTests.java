@@ -5,6 +5,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTran
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.io.ByteArrayInputStream;
@@ -111,7 +112,7 @@ class ClientStreamingTests {
     void requiredTransactionIsStillEnforced(Setup setup) {
         runner.withPropertyValues("distlock.txn.http.targets.stock.require-transaction=true")
                 .run(context -> assertThatThrownBy(() -> setup.uploader(context).accept(stock.url()))
-                        .hasMessageContaining("require-transaction"));
+                        .hasMessageContaining(CallProblem.TRANSACTION_REQUIRED.tag()));
     }
 
     private static Consumer<String> uploader(RestClient client) {

@@ -4,8 +4,13 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.ORDER;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.calling;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.txn.Outcome;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
@@ -69,9 +74,34 @@ class EscapingCallTests {
         });
 
         assertThat(warnings.text())
+                .contains(CallProblem.UNLISTED_ADDRESS.tag())
                 .containsOnlyOnce("Transaction 'order' sends POST to " + other.url())
                 .containsOnlyOnce("Transaction 'refund' sends POST to " + other.url())
                 .doesNotContain("hidden");
+    }
+
+    @Test
+    void transactionThatTheApplicationBindsItselfFollowsItsActions() {
+        calling(stock)
+                .withPropertyValues("distlock.diagnostics.reject=calls.unlisted-address")
+                .run(context -> {
+                    TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+                    RestClient client =
+                            context.getBean(RestClient.Builder.class).build();
+                    Transaction transaction = coordinator.begin(ORDER);
+
+                    try (TransactionCoordinator.Scope bound = coordinator.bind(transaction)) {
+                        assertThatThrownBy(() -> client.post()
+                                        .uri(other.url())
+                                        .retrieve()
+                                        .toBodilessEntity())
+                                .hasStackTraceContaining(CallProblem.UNLISTED_ADDRESS.tag());
+                    }
+
+                    assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
+                });
+
+        assertThat(other.requests("/")).isEmpty();
     }
 
     @Test
@@ -125,7 +155,7 @@ class EscapingCallTests {
             template.setInterceptors(List.of());
 
             assertThat(inTransaction(context, () -> template.postForLocation(stock.url() + "/take", null)))
-                    .hasMessageContainingAll(WARNING, "setInterceptors");
+                    .hasMessageContainingAll(CallProblem.INTERCEPTOR_REMOVED.tag(), "setInterceptors");
         });
 
         assertThat(stock.requests("/take")).isEmpty();

@@ -4,12 +4,16 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.callin
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import java.net.http.HttpClient;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.JdkClientHttpRequestFactoryBuilder;
 import org.springframework.boot.http.client.autoconfigure.ClientHttpRequestFactoryBuilderCustomizer;
@@ -29,14 +33,22 @@ class RedirectWarningTests {
     @AutoClose
     private final Warnings warnings = new Warnings();
 
+    static Stream<Arguments> builders() {
+        return Stream.of(
+                Arguments.of(PrimaryBuilders.class, CallProblem.BUILDER_TYPE),
+                Arguments.of(SeveralBuilders.class, CallProblem.BUILDER_TYPE),
+                Arguments.of(LambdaBuilders.class, CallProblem.REDIRECTS));
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {PrimaryBuilders.class, SeveralBuilders.class, LambdaBuilders.class})
-    void builderThatMayFollowRedirectsIsReported(Class<?> builders) {
+    @MethodSource("builders")
+    void builderThatMayFollowRedirectsIsReported(Class<?> builders, Problem problem) {
         call(builders, "/take");
 
         assertThat(warnings.text())
-                .containsOnlyOnce("bean 'requestFactories' may follow redirects")
-                .containsOnlyOnce("bean 'connectors' may follow redirects");
+                .contains(problem.tag())
+                .containsOnlyOnce("bean 'requestFactories'")
+                .containsOnlyOnce("bean 'connectors'");
     }
 
     @Test
@@ -45,7 +57,11 @@ class RedirectWarningTests {
 
         assertThat(stock.requests("/moved")).hasSize(2);
         assertThat(stock.requests("/elsewhere")).isEmpty();
-        assertThat(warnings.text()).doesNotContain("may follow redirects");
+        assertThat(warnings.text())
+                .doesNotContain(
+                        CallProblem.BUILDER_TYPE.tag(),
+                        CallProblem.REDIRECTS.tag(),
+                        CallProblem.SETTINGS_REJECTED.tag());
     }
 
     private void call(Class<?> builders, String path) {

@@ -5,6 +5,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.callin
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -104,7 +105,7 @@ class ServiceWithoutDistlockTests {
                     });
         }
 
-        assertThat(warnings.text()).contains("does not undo");
+        assertThat(warnings.text()).contains(CallProblem.UNLISTED_ADDRESS.tag());
     }
 
     @Test

@@ -1,0 +1,39 @@
+package io.distlock.diagnostics;
+
+import java.util.Arrays;
+
+/**
+ * The entry of a problem in its catalog.
+ *
+ * @param id the feature, a dot and a name
+ * @param logger the name of its logger after {@code io.distlock.}, which stays when the code moves because users configure it
+ * @param text what is wrong, with {@code %s} for each argument
+ * @param remedy what to change, with the same placeholders; empty if only the manual has one
+ */
+public record Definition(String id, DefaultAction defaultAction, String logger, String text, String remedy) {
+
+    private static final String PLACEHOLDER = "%s";
+
+    public Definition {
+        if (!id.matches("[a-z]+\\.[a-z0-9-]+")) {
+            throw new IllegalArgumentException("Not the ID of a problem: " + id);
+        }
+    }
+
+    public String feature() {
+        return id.substring(0, id.indexOf('.'));
+    }
+
+    String describe(Object[] arguments) {
+        assert arguments.length == placeholdersIn(text + remedy) : id + " has another number of placeholders";
+        return (remedy.isEmpty() ? text : text + " " + remedy).formatted(arguments);
+    }
+
+    String describeRemedy(Object[] arguments) {
+        return remedy.formatted(Arrays.copyOfRange(arguments, placeholdersIn(text), arguments.length));
+    }
+
+    private static int placeholdersIn(String template) {
+        return template.split(PLACEHOLDER, -1).length - 1;
+    }
+}

@@ -1,0 +1,29 @@
+package io.distlock.diagnostics;
+
+import java.io.Serializable;
+import java.util.function.Function;
+
+/** A fault or risk in an application's code or settings. The enums of {@link io.distlock.diagnostics.catalog} implement it. */
+public interface Problem extends Serializable {
+
+    Definition definition();
+
+    default String id() {
+        return definition().id();
+    }
+
+    /** What each of its messages ends with. */
+    default String tag() {
+        return "[distlock:%s]".formatted(id());
+    }
+
+    /** Its text, remedy and tag. The arguments fill the placeholders of the text, and then those of the remedy. */
+    default String message(Object... arguments) {
+        return definition().describe(arguments) + " " + tag();
+    }
+
+    /** Creates the exception of a problem that is {@linkplain DefaultAction#ALWAYS_REJECTED always rejected}. */
+    default <E extends Throwable> E rejection(Function<String, E> exception, Object... arguments) {
+        return Rejection.mark(exception.apply(message(arguments)), this);
+    }
+}

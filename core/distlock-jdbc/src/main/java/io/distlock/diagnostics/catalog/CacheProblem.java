@@ -1,0 +1,141 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Caches in distributed transactions. */
+public enum CacheProblem implements Problem {
+    /**
+     * A transaction adds an entry with {@code putIfAbsent}, and then evicts it. The eviction is repeated after the outcome, and can remove the
+     * entry of another request.
+     */
+    ENTRY_AS_LOCK(
+            "cache.entry-as-lock",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. The eviction is repeated after the"
+                    + " outcome, and removes an entry that another request has added since.",
+            "If the entry serves as a lock, use @DistributedLock."),
+
+    /**
+     * {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} work evicts an entry while its transaction has uncommitted writes. Another request can
+     * cache the old value again.
+     */
+    INDEPENDENT_EVICTION(
+            "cache.independent-eviction",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "Independent work evicts from cache '%s' while its distributed transaction has uncommitted writes. If the eviction is for"
+                    + " those writes, another request can cache the old value again.",
+            "Evict in the method that writes, not in one with REQUIRES_NEW or NOT_SUPPORTED."),
+
+    /**
+     * A transaction evicts an entry of a transaction-aware cache, misses it, and then puts a value. That value may be outdated, and is not
+     * stored.
+     */
+    PUT_DISCARDED(
+            "cache.put-discarded",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction does not store a value in the transaction-aware cache '%s', because it has evicted and missed that"
+                    + " entry before, so the value may be outdated.",
+            "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first."),
+
+    /** A transaction writes, and puts a value into a cache that no {@code @Cacheable} method uses. The entry stays after a rollback. */
+    PUT_STAYS(
+            "cache.put-stays",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction puts a value into cache '%s', which no @Cacheable method uses. The entry is never evicted for a"
+                    + " rollback, because it may be the only copy.",
+            "If it mirrors database rows, load it with @Cacheable, or evict it instead of putting it."),
+
+    /** A transaction writes, and puts a value into a cache. If another request uses that entry before the outcome, the older value can stay. */
+    PUT_BEFORE_OUTCOME(
+            "cache.put-before-outcome",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache can"
+                    + " keep the older value.",
+            "For values that mirror database rows, use @CacheEvict instead of @CachePut."),
+
+    /** A transaction changes more cache entries than distlock tracks. Their caches are cleared when it ends, if they can be loaded again. */
+    TOO_MANY_ENTRIES(
+            "cache.too-many-entries",
+            WARN,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction changes more than %s cache entries. Further entries are not corrected when it ends; their caches"
+                    + " are cleared instead, if they can be loaded again.",
+            "Split the transaction."),
+
+    /**
+     * A called service has cached values, but records no outcome. They stay after a rollback, and a transaction-aware cache does not store
+     * them.
+     */
+    UNKNOWN_OUTCOME(
+            "cache.unknown-outcome",
+            NEVER_REJECTED,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction has cached values, but this service cannot determine its outcome. They stay after a rollback, and a"
+                    + " transaction-aware cache does not store them.",
+            "Use @CacheEvict, or create table distlock_txn_branch, in which a called service records the outcome."),
+
+    /**
+     * A transaction writes, and the JPA second-level cache is not one that distlock can track. Other requests can read and store its
+     * uncommitted entities.
+     */
+    UNCOMMITTED_ENTITIES(
+            "cache.uncommitted-entities",
+            WARN,
+            "txn.autoconfigure.cache.SecondLevelCaches",
+            "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
+                    + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
+            "Do not cache data that distributed transactions change."),
+
+    /**
+     * A MyBatis plugin replaces the executor instead of wrapping it. Second-level caches then follow local commits, and can keep rolled-back
+     * rows.
+     */
+    MYBATIS_PLUGIN(
+            "cache.mybatis-plugin",
+            WARN,
+            "txn.autoconfigure.cache.MyBatisCaches",
+            "MyBatis second-level caches do not follow the outcome of distributed transactions. A plugin has replaced the executor.",
+            "Use Plugin.wrap in that plugin, or do not cache data that distributed transactions change."),
+
+    /**
+     * A {@code CacheManager} is final, or part of a circular reference. Entries that the application changes through it do not follow the
+     * outcome.
+     */
+    UNTRACKED_MANAGER(
+            "cache.untracked-manager",
+            WARN,
+            "txn.autoconfigure.cache.CacheManagerProxies",
+            "Programmatic use of %s does not follow the outcome of distributed transactions, because %s.",
+            "Use cache annotations there, or evict in an after-completion callback."),
+
+    /** A bean keeps a {@code Cache} in a field. Entries that it changes in a transaction may not follow the outcome. */
+    IN_FIELD(
+            "cache.in-field",
+            WARN,
+            "txn.autoconfigure.cache.CachePostProcessor",
+            "Bean '%s' keeps a Cache in a field. If it uses that cache in a distributed transaction, its entries do not follow the outcome"
+                    + " and can be outdated.",
+            "Call CacheManager.getCache for each use, or use the cache annotations.");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    CacheProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

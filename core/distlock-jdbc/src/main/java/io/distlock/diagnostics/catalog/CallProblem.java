@@ -1,0 +1,377 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.RECURRING;
+import static io.distlock.diagnostics.DefaultAction.SERVICES;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Calls between services. */
+public enum CallProblem implements Problem {
+    /** A listed service is called at another address than its configured one. The call does not join, and stays after a rollback. */
+    OTHER_ADDRESS(
+            "calls.other-address",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s' at an address that is not its configured one, so a rollback does not undo that call.",
+            "Set distlock.txn.http.targets.%s.url to the address that the client uses. If that is intended, make the call in a method with"
+                    + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
+
+    /**
+     * A transaction calls an unlisted service whose name resembles a listed one that does not respond. The call does not join, and stays after
+     * a rollback.
+     */
+    MISSPELLED_SERVICE(
+            "calls.misspelled-service",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
+            "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services. Otherwise,"
+                    + " add '%s' there or to distlock.txn.independent-services."),
+
+    /** A transaction calls a service by name that is in neither list of services. The call does not join, and stays after a rollback. */
+    UNLISTED_SERVICE(
+            "calls.unlisted-service",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
+            "Add it to distlock.txn.services (or distlock.txn.http.services). If its work must not roll back, as in an ID, token or"
+                    + " permission service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
+                    + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
+
+    /** The interceptors of a {@code RestTemplate} were removed after startup. Its calls do not join, and stay after a rollback. */
+    INTERCEPTOR_REMOVED(
+            "calls.interceptor-removed",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s' through a RestTemplate whose interceptors were removed, so a rollback does not undo that"
+                    + " call.",
+            "Do not call setInterceptors with an empty list after startup."),
+
+    /** A participant is called through a client that does not propagate transactions. The call stays after a rollback. */
+    UNCOVERED_CLIENT(
+            "calls.uncovered-client",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s' through %s, so a rollback does not undo that call.",
+            "List the services in distlock.txn.http.services to propagate transactions through every client."),
+
+    /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call does not belong to the caller's transaction. */
+    TRANSACTION_ON_BREAKER_THREAD(
+            "calls.transaction-on-breaker-thread",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s' from a separate transaction that began on a circuit breaker's thread, so a rollback does"
+                    + " not undo that call.",
+            "Put only the remote call inside the circuit breaker, or set"
+                    + " spring.cloud.circuitbreaker.resilience4j.disable-thread-pool=true."),
+
+    /** A {@code WebClient} request is built inside an operator, on another thread. It does not join, and stays after a rollback. */
+    CHAINED_REQUEST(
+            "calls.chained-request",
+            WARN,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' calls service '%s' with a WebClient request that was built inside an operator, such as flatMap or"
+                    + " onErrorResume, so a rollback does not undo that call.",
+            "Build the request before the operator, or block() between the calls."),
+
+    /** A transaction sends a request that may write to an address that belongs to no participant. It stays after a rollback. */
+    UNLISTED_ADDRESS(
+            "calls.unlisted-address",
+            WARN,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that call.",
+            "If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
+                    + " distlock.txn.http.targets.<name>.url to this address. If its work must not roll back, as in an ID, token or permission"
+                    + " service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
+                    + " @DistributedTransaction(propagation = NOT_SUPPORTED). Call a third party from a @Try method."),
+
+    /** Settings below {@code distlock.txn.http} exist, but propagation is not enabled. Calls to other services stay after a rollback. */
+    NOT_ENABLED(
+            "calls.not-enabled",
+            WARN,
+            "txn.autoconfigure.IncompleteSettings",
+            "%s is set, but distlock.txn.http.enabled is not, so a rollback does not undo calls to other services.",
+            "Set it to true, or to false if that is intended."),
+
+    /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
+    SERVICE_WITHOUT_DISTLOCK(
+            "calls.service-without-distlock",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.http.BranchCaller",
+            "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it. %s",
+            "Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both, check"
+                    + " distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway."),
+
+    /** A service with {@code require-transaction} is called without one, often from another thread. The call is not sent. */
+    TRANSACTION_REQUIRED(
+            "calls.transaction-required",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.http.BranchCaller",
+            "Service '%s' was called without a transaction, although distlock.txn.http.targets.%s.require-transaction is true.",
+            "To pass one to another thread, use TransactionCoordinator.propagating(executor)"),
+
+    /**
+     * A bean that builds HTTP clients is declared with a specific type, so distlock cannot wrap it. Its calls may follow redirects, and ignore
+     * the settings of their target.
+     */
+    BUILDER_TYPE(
+            "calls.builder-type",
+            WARN,
+            "txn.autoconfigure.http.DeclaredBeans",
+            "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
+                    + " another address. They also ignore the settings of their target.",
+            "Declare the bean's type as %s<?>."),
+
+    /**
+     * A custom builder of HTTP clients may ignore the setting that disables redirects. A redirect forwards the signed context to another
+     * address.
+     */
+    REDIRECTS(
+            "calls.redirects",
+            WARN,
+            "txn.autoconfigure.http.DeclaredBeans",
+            "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
+                    + " another address.",
+            "Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and that no customizer enables"
+                    + " redirects."),
+
+    /**
+     * The application's HTTP client builder rejects the settings of a target. Its calls may follow redirects, and ignore the target's TLS
+     * bundle and timeout.
+     */
+    SETTINGS_REJECTED(
+            "calls.settings-rejected",
+            WARN,
+            "txn.autoconfigure.http.CallTransports",
+            "The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These calls may follow"
+                    + " redirects, and ignore the target's ssl-bundle and connect-timeout.",
+            "Use one of Spring Boot's builders, such as jdk(), or disable redirects and set a read timeout in your own."),
+
+    /**
+     * A service on another host is called without TLS. Calls can be read and modified in transit. It is rejected only for addresses that are
+     * known at startup.
+     */
+    PLAIN_TEXT(
+            "calls.plain-text",
+            WARN,
+            "txn.autoconfigure.http.PlainTextWarning",
+            "Transactions go to %s without TLS, so calls can be modified in transit.",
+            "Enable TLS for their URLs, registered instances or gRPC channels, or set distlock.txn.http.encrypted-network=true if the"
+                    + " network encrypts traffic"),
+
+    /** A circuit breaker factory is final, or runs in a native image. Its threads and fallbacks bypass distributed transactions. */
+    BREAKER_FACTORY(
+            "calls.breaker-factory",
+            STRICT,
+            "txn.autoconfigure.http.breaker.BreakerFactories",
+            "Circuit breaker factory '%s' cannot be proxied, so its threads and fallbacks bypass distributed transactions.",
+            "Do not use its breakers for calls to participating services."),
+
+    /**
+     * The server is Jetty with its default limit of threads. If all of them wait for the rows of a prepared branch, the command that releases
+     * those rows cannot run.
+     */
+    JETTY_THREADS(
+            "calls.jetty-threads",
+            WARN,
+            "txn.autoconfigure.http.servlet.JettyThreadsWarning",
+            "Phase-two commands and log queries share Jetty's request threads, whose limit can also apply to virtual threads. If all of"
+                    + " them wait for the rows of a prepared branch, the command that releases those rows cannot run.",
+            "Set server.jetty.threads.max (200 by default) above the highest number of concurrent requests, or use Tomcat."),
+
+    /** An SSL bundle of a gRPC channel was reloaded. The application's existing channels keep the former certificates. */
+    GRPC_CERTIFICATES(
+            "calls.grpc-certificates",
+            NEVER_REJECTED,
+            "txn.autoconfigure.grpc.GrpcBranchAutoConfiguration",
+            "SSL bundle '%s' was updated. Phase-two commands use it, but the application's existing gRPC channels to '%s' keep the former"
+                    + " certificates.",
+            "Create those channels again, or restart the application before the certificates expire."),
+
+    /**
+     * A caller that does not describe its writes calls one service several times. The calls do not see each other's writes, and cannot change
+     * the same rows.
+     */
+    REPEATED_BY_OLDER_RELEASE(
+            "calls.repeated-by-older-release",
+            WARN,
+            "txn.autoconfigure.database.SiblingGuard",
+            "Transaction %s calls this service more than once. Each call is a separate XA branch in '%s': it does not see the writes of"
+                    + " the others and cannot change the same rows.",
+            "Combine calls that depend on each other"),
+
+    /**
+     * Earlier calls of the same transaction hold all connections of a pool, because their database keeps a prepared branch on its connection.
+     * A further call would wait for ever.
+     */
+    POOL_HELD_BY_EARLIER_CALLS(
+            "calls.pool-held-by-earlier-calls",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.database.SiblingGuard",
+            "Earlier calls of transaction %s hold all %s connections of '%s', because this database keeps a prepared branch on its"
+                    + " connection.",
+            "Combine the calls, or raise spring.datasource.hikari.maximum-pool-size"),
+
+    /** A call needs a lock that an earlier call of its transaction may hold until the outcome. It would wait for ever. */
+    LOCK_HELD_BY_EARLIER_CALL(
+            "calls.lock-held-by-earlier-call",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.incoming.CallCompletion",
+            "Lock '%s' is busy and may be held by an earlier call of the same transaction, %s. A lock is not reentrant across calls,"
+                    + " because they cannot see each other's writes.",
+            "Combine them into one call"),
+
+    /**
+     * An incoming call registers an after-commit callback, but nothing in its service records the outcome. The callback gets
+     * {@code STATUS_UNKNOWN}.
+     *
+     * <p>With XA, create the table {@code distlock_txn_branch}. Otherwise, call a TCC participant in the same request, or set
+     * {@code distlock.txn.services}.
+     */
+    UNRECORDED_OUTCOME(
+            "calls.unrecorded-outcome",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.incoming.CallCompletion",
+            "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome.",
+            "%s"),
+
+    /** The branches that would record the outcome of an incoming call have voted read-only. Its callbacks get {@code STATUS_UNKNOWN}. */
+    OUTCOME_OF_READ_ONLY_BRANCHES(
+            "calls.outcome-of-read-only-branches",
+            RECURRING,
+            "txn.autoconfigure.incoming.CallCompletion",
+            "The callbacks of %s get STATUS_UNKNOWN, because the branches that would record its outcome voted read-only.",
+            "Call a @TccParticipant or send a message in the same request"),
+
+    /** A participant of an incoming call does not implement {@code status}. The call's callbacks get {@code STATUS_UNKNOWN}. */
+    PARTICIPANT_WITHOUT_STATUS(
+            "calls.participant-without-status",
+            RECURRING,
+            "txn.autoconfigure.incoming.CallCompletion",
+            "The participant of %s does not report its outcome, which after-commit callbacks need.",
+            "Implement status()"),
+
+    /**
+     * Under JTA, {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} follows a write of an incoming call. It does not see that write, cannot change
+     * the same rows, and stays after a rollback.
+     */
+    SEPARATE_TRANSACTION(
+            "calls.separate-transaction",
+            WARN,
+            "txn.autoconfigure.incoming.CallWarnings",
+            "%s runs outside the transaction of an incoming call, whose earlier @Transactional methods have not committed yet. It does not"
+                    + " see their writes, cannot change the same rows, and survives a rollback.",
+            "Use propagation REQUIRED if it depends on that work."),
+
+    /**
+     * An incoming call has transaction callbacks, and the application has a routing {@code DataSource}. They run without the route of the
+     * method that registered them.
+     */
+    ROUTE_OF_CALLBACK(
+            "calls.route-of-callback",
+            WARN,
+            "txn.autoconfigure.incoming.CallWarnings",
+            "An incoming call has transaction callbacks, and the application has a routing DataSource. They run after the handler has"
+                    + " returned or on another thread, without the route of the method that registered them.",
+            "If a callback uses the database, pass the routing key in its event and select the route there."),
+
+    /**
+     * Under JTA, an incoming call uses a routing {@code DataSource} outside {@code @Transactional}. Its statements share the first connection,
+     * even if the route changes.
+     */
+    ROUTE_WITHOUT_TRANSACTION(
+            "calls.route-without-transaction",
+            WARN,
+            "txn.autoconfigure.incoming.CallWarnings",
+            "An incoming call used the routing DataSource %s outside any @Transactional method. Such statements share the first"
+                    + " connection, even if the route changes.",
+            "Put the work for each route in a @Transactional method."),
+
+    /**
+     * Two calls of one transaction, or a call and its caller, use the same table. Each is a branch of its own, so the later one misses the
+     * writes of the earlier. It is rejected only if the initiator and this service both reject it.
+     */
+    DEPENDENT(
+            "calls.dependent",
+            SERVICES,
+            "txn.autoconfigure.incoming.DependentCalls",
+            "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
+            "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
+                    + " do not depend on each other."),
+
+    /**
+     * Independent work, or a statement that was prepared earlier, uses a table that another call of the transaction has written to, or that
+     * call used the driver's own API. It can miss those writes.
+     */
+    POSSIBLY_DEPENDENT(
+            "calls.possibly-dependent",
+            WARN,
+            "txn.autoconfigure.incoming.DependentCalls",
+            "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
+            "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
+                    + " do not depend on each other."),
+
+    /** A handler rolled back all its writes, but returned a successful response. The transaction has committed without that work. */
+    UNDONE_WORK(
+            "calls.undone-work",
+            NEVER_REJECTED,
+            "txn.autoconfigure.incoming.DependentCalls",
+            "A distributed transaction committed without the work of %s, which was rolled back there although the call reported success.",
+            "If that is a failure, let the exception leave the handler, or check the response and throw in the caller."),
+
+    /**
+     * A servlet handler of an incoming call returns a {@code Callable}, future or reactive type. Its branch belongs to the request's thread.
+     *
+     * <p>Do the work in the handler, and return its result.
+     */
+    ASYNCHRONOUS_HANDLER(
+            "calls.asynchronous-handler",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.http.servlet.BlockingRequest",
+            "A call of a distributed transaction cannot be completed on another thread, as happens when a handler returns a Callable,"
+                    + " CompletionStage, DeferredResult or reactive type: its branch belongs to this one",
+            ""),
+
+    /**
+     * The response of an incoming call exceeds {@code distlock.txn.http.server.max-response-size}. It cannot be held back until the vote, so
+     * the call fails.
+     *
+     * <p>Return less data, or raise the limit.
+     */
+    RESPONSE_TOO_LARGE(
+            "calls.response-too-large",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.http.servlet.BufferedResponse",
+            "The response of a call of a distributed transaction is longer than the %s bytes of distlock.txn.http.server.max-response-size",
+            ""),
+
+    /**
+     * A handler returned a successful status, although its work rolls back. The caller's transaction rolls back too. Further votes of the same
+     * handler are logged at INFO level.
+     */
+    HIDDEN_ROLLBACK(
+            "calls.hidden-rollback",
+            NEVER_REJECTED,
+            "txn.autoconfigure.incoming.IncomingTransaction",
+            "%s votes to roll back branch %s: %s.",
+            "Its status reports success, which is expected only if %s returns business errors that way.");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    CallProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

@@ -1,0 +1,123 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Properties and dependencies. */
+public enum ConfigProblem implements Problem {
+    /**
+     * A property below {@code distlock} is misspelled, or belongs to a starter that is missing. It has no effect.
+     *
+     * <p>The check never logs values. It skips empty values, names that other properties refer to, your own {@code @ConfigurationProperties}
+     * prefixes, disabled features and native images. Environment variables and system properties are reported only if they resemble a known
+     * name or, for system properties, belong to a known section.
+     */
+    UNKNOWN_PROPERTY(
+            "config.unknown-property",
+            STRICT,
+            "spring.settings.UnknownPropertyCheck",
+            "%s",
+            "Correct the name, add the starter that defines it, or move your own properties to another prefix."),
+
+    /**
+     * A duration in a property is a number without a unit. It counts as milliseconds.
+     *
+     * <p>Add the unit, as in {@code 500ms} or {@code 500s}.
+     */
+    DURATION_WITHOUT_UNIT("config.duration-without-unit", WARN, "spring.settings.DurationBindHandler", "%s", ""),
+
+    /**
+     * A starter brings Spring Data Redis, Lettuce, HikariCP or Jackson 3, which Spring Boot then prefers. The application's caches, health
+     * status, Redis client, pool or JSON codecs change.
+     *
+     * <p>Set the property that the message names, to either value.
+     */
+    STARTER_CHANGES_DEFAULT(
+            "config.starter-changes-default",
+            WARN,
+            "spring.StarterDependencyCheck",
+            "%s",
+            "To keep %s, set %s. If the current behavior is intended, set the property to %s."),
+
+    /**
+     * The application creates HTTP clients without Spring Boot's builders, and has another JSON library than Jackson 3. Those clients now use
+     * Jackson 3, so fields can be renamed or read as null.
+     */
+    CLIENT_JSON_LIBRARY(
+            "config.client-json-library",
+            WARN,
+            "spring.StarterDependencyCheck",
+            "The transaction starter includes Jackson 3, so the HTTP clients created in %s use it instead of the application's JSON"
+                    + " library. It ignores annotations such as Jackson 2's @JsonNaming and Gson's @SerializedName, so fields can be renamed or read"
+                    + " as null.",
+            "Create the clients from Spring Boot's RestClient.Builder, RestTemplateBuilder or WebClient.Builder bean, or set their"
+                    + " converters or codecs."),
+
+    /**
+     * The lock starter adds Spring Data Redis, and a repository's entity has no annotation of its own store. Spring Data skips that
+     * repository, so startup fails.
+     */
+    SKIPPED_REPOSITORY(
+            "config.skipped-repository",
+            NEVER_REJECTED,
+            "spring.StarterDependencyCheck",
+            "The lock starter includes Spring Data Redis, which may be why %s is missing.",
+            "With several modules, Spring Data skips a repository unless its entity has the annotation of its store. Add that annotation,"
+                    + " such as @Table or @Document."),
+
+    /**
+     * A bean takes a lock or begins a transaction while Flyway, Liquibase or another initializer waits for that bean. distlock's tables may
+     * not exist yet.
+     */
+    EARLY_TABLE_USE(
+            "config.early-table-use",
+            WARN,
+            "spring.jdbc.DatabaseInitializers",
+            "distlock uses its tables before database initializer '%s' has run, because the initializer depends on a bean that is still"
+                    + " being created.",
+            "If it creates these tables, move the first lock or transaction to an ApplicationRunner."),
+
+    /**
+     * On Spring Boot 3.5, the application has Spring Integration 6, which distlock does not support. There is no {@code LockRegistry} bean.
+     *
+     * <p>Define your own registry, use {@code LockManager}, or upgrade to Spring Boot 4.
+     */
+    LOCK_REGISTRY_UNSUPPORTED("config.lock-registry-unsupported", WARN, "boot3.UnsupportedFeatures", "%s", "%s"),
+
+    /**
+     * An entry of {@code distlock.diagnostics} names no problem or feature of this version. It has no effect.
+     *
+     * <p>Correct the entry.
+     */
+    UNKNOWN_PROBLEM(
+            "config.unknown-problem",
+            WARN,
+            "spring.settings.ProblemIdCheck",
+            "distlock.diagnostics.%s contains '%s', which is not a known problem and has no effect.",
+            "The nearest ID is %s."),
+
+    /** An entry of {@code distlock.diagnostics} selects an action that its problem cannot have. It has no effect. */
+    FIXED_ACTION(
+            "config.fixed-action",
+            WARN,
+            "spring.settings.ProblemIdCheck",
+            "distlock.diagnostics.%s has no effect on %s, which %s.",
+            "Remove that entry.");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    ConfigProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

@@ -1,0 +1,115 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Databases, pools and the decision log. */
+public enum DatabaseProblem implements Problem {
+    /** MariaDB's driver has {@code transactionReplay=true} with XA. If the response to a commit is lost, the work is applied twice. */
+    TRANSACTION_REPLAY(
+            "database.transaction-replay",
+            STRICT,
+            "txn.autoconfigure.database.MySqlXa",
+            "XA data source '%s' has transactionReplay=true: if the response to XA COMMIT is lost, the driver applies the work twice.",
+            "Remove transactionReplay from its URL or driver properties."),
+
+    /**
+     * A service that accepts calls keeps its log in a database that cannot prepare transactions. Its own transactions work, but incoming calls
+     * that write fail.
+     *
+     * <p>On PostgreSQL, set {@code max_prepared_transactions} to at least {@code max_connections}, and restart the server.
+     */
+    CANNOT_PREPARE(
+            "database.cannot-prepare",
+            STRICT,
+            "txn.autoconfigure.database.XaServerChecks",
+            "Calls from other services' transactions will fail: %s.",
+            "%s"),
+
+    /**
+     * The JDBC log uses a routing or scoped {@code DataSource}. Recovery works only if the background threads of all instances get the same
+     * database.
+     */
+    VARIABLE_LOG(
+            "database.variable-log",
+            STRICT,
+            "txn.autoconfigure.jdbc.LogDataSources",
+            "The decision log 'jdbc' uses DataSource '%s', which %s. Transactions can only be recovered if background threads of all"
+                    + " instances always get the same database.",
+            "Set distlock.txn.log.jdbc.data-source to a singleton DataSource for one database."),
+
+    /** A service log cannot reserve connections of its own. An exhausted pool delays recovery in other services. */
+    SHARED_LOG_POOL(
+            "database.shared-log-pool",
+            STRICT,
+            "txn.autoconfigure.jdbc.LogDataSources",
+            "The decision log shares the application's connections, so an exhausted pool delays recovery in other services.",
+            "Use a singleton HikariCP or Druid pool, or set distlock.txn.log.jdbc.url."),
+
+    /**
+     * A pool has one connection, and a TCC participant uses it. The participant waits for the connection of the local transaction.
+     *
+     * <p>Give the pool at least three connections.
+     */
+    SINGLE_CONNECTION(
+            "database.single-connection",
+            WARN,
+            "txn.autoconfigure.database.JoinedWorkLimit",
+            "The pool of %s has one connection: a participant cannot work in it alongside local work",
+            ""),
+
+    /** Distributed transactions hold all connections of a pool that are not reserved for participants and the log. A further one times out. */
+    POOL_EXHAUSTED(
+            "database.pool-exhausted",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.database.JoinedWorkLimit",
+            "Too much local work in distributed transactions: none of it ended within %s ms, and the rest of the pool's %s connections is"
+                    + " for participants and the log.",
+            "Make the pool larger, or the work shorter"),
+
+    /**
+     * Hibernate releases its connection during a commit that waits for a synchronous standby. A cancelled wait goes unnoticed, and a failover
+     * can split a transaction.
+     */
+    CONNECTION_RELEASED_EARLY(
+            "database.connection-released-early",
+            NEVER_REJECTED,
+            "txn.autoconfigure.database.ReplicationCheck",
+            "Transaction manager '%s' releases its connection during the commit, which hides a cancelled wait for the synchronous standby."
+                    + " A failover can then split a transaction.",
+            "Set hibernate.connection.handling_mode to DELAYED_ACQUISITION_AND_HOLD, which is Spring's default"),
+
+    /** The ZooKeeper log has a connect string, and the application has a {@code CuratorFramework} bean. The log uses the bean's servers. */
+    UNUSED_CONNECT_STRING(
+            "database.unused-connect-string",
+            STRICT,
+            "txn.autoconfigure.zookeeper.ZooKeeperDecisionLogFactory",
+            "distlock.txn.log.zookeeper.connect-string has no effect: the log uses the CuratorFramework bean '%s'.",
+            "Remove the property or the bean."),
+
+    /** The ZooKeeper client of the log has no credentials. Any client can change decisions. */
+    OPEN_ZOOKEEPER(
+            "database.open-zookeeper",
+            WARN,
+            "txn.autoconfigure.zookeeper.ZooKeeperDecisionLogFactory",
+            "Every client that reaches ZooKeeper at %s can change decisions:",
+            "set distlock.txn.log.zookeeper.auth.credentials");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    DatabaseProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

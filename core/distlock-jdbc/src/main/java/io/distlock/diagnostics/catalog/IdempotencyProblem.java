@@ -1,0 +1,108 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** {@code @Idempotent}. */
+public enum IdempotencyProblem implements Problem {
+    /** The principal has no stable name. A repeated call of the same user is rejected as that of another. */
+    UNNAMED_PRINCIPAL(
+            "idempotency.unnamed-principal",
+            STRICT,
+            "txn.autoconfigure.idempotency.CurrentPrincipal",
+            "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name.",
+            "Let it implement AuthenticatedPrincipal or UserDetails."),
+
+    /** Two methods have the same name in {@code @Idempotent}. Only one of them runs for each key. */
+    SAME_NAME(
+            "idempotency.same-name",
+            STRICT,
+            "txn.autoconfigure.idempotency.IdempotentValidator",
+            "The @Idempotent methods %s and %s have the same name '%s', so only one of them runs for each key.",
+            "Give each its own name, or let both call one annotated method."),
+
+    /** A try calls an {@code @Idempotent} method. Its key stays used after a cancel, so a retry skips the work. */
+    IN_TRY(
+            "idempotency.in-try",
+            STRICT,
+            "txn.autoconfigure.idempotency.RollbackCheck",
+            "The @Idempotent method '%s' is called by a @Try method, so its key stays used after a cancel, and a retry skips its work.",
+            "Annotate the method that calls the try instead."),
+
+    /**
+     * An {@code @Idempotent} method commits separately, but the services or participants that it calls join the distributed transaction. After
+     * a rollback, a retry skips their work.
+     */
+    SEPARATE_TRANSACTION(
+            "idempotency.separate-transaction",
+            STRICT,
+            "txn.autoconfigure.idempotency.RollbackCheck",
+            "The @Idempotent method '%s' commits in its own transaction, but the services or participants that it calls join the"
+                    + " distributed one. If that rolls back, a retry skips their work.",
+            "Remove REQUIRES_NEW from the method, and from its callers within the distributed transaction."),
+
+    /** A result loses or changes data when it is stored as JSON. A repeated call gets another result. */
+    RESULT_CHANGED(
+            "idempotency.result-changed",
+            STRICT,
+            "txn.autoconfigure.idempotency.StoredResults",
+            "A repeated call of '%s' gets another result, because %s is lost or changed in JSON.",
+            "Declare its exact type, and remove Jackson annotations that shorten, mask or ignore it. Apply those to a response class that"
+                    + " the caller creates."),
+
+    /** The class of a result has lost or renamed a field since the first call. A repeated call gets no value for it. */
+    FIELD_REMOVED(
+            "idempotency.field-removed",
+            WARN,
+            "txn.autoconfigure.idempotency.StoredResults",
+            "A repeated call of '%s' gets an incomplete result, because its class no longer reads %s.",
+            "If the field was renamed, add @JsonAlias. Otherwise, let Jackson deserialize it."),
+
+    /**
+     * {@code @Idempotent} methods use a routing {@code DataSource}, and there is no {@code DatabaseRouting} bean. Expired requests are deleted
+     * only in the default database.
+     */
+    UNLISTED_DATABASES(
+            "idempotency.unlisted-databases",
+            WARN,
+            "txn.autoconfigure.idempotency.RequestStores",
+            "@Idempotent methods use a routing DataSource, and expired requests are deleted only in its default database.",
+            "If the methods write to others, define a DatabaseRouting bean that lists them."),
+
+    /**
+     * {@code @Idempotent} methods use a router behind a {@code LazyConnectionDataSourceProxy}. The request is recorded first, so a route that
+     * the method selects is ignored.
+     */
+    LAZY_ROUTING(
+            "idempotency.lazy-routing",
+            WARN,
+            "txn.autoconfigure.idempotency.RequestStores",
+            "@Idempotent methods use a routing DataSource behind a LazyConnectionDataSourceProxy. The request is recorded first, so all"
+                    + " their work uses the route of the caller.",
+            "If a method selects a route, select it before the call instead."),
+
+    /** An {@code @Idempotent} method joins a read-only transaction. The request could commit without its work. */
+    READ_ONLY_TRANSACTION(
+            "idempotency.read-only-transaction",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.idempotency.RequestStore",
+            "The @Idempotent method '%s' joins a read-only transaction, which could commit the request without its work.",
+            "Remove readOnly from its caller");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    IdempotencyProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

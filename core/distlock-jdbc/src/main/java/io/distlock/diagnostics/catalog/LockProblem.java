@@ -1,0 +1,191 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Locks. */
+public enum LockProblem implements Problem {
+    /**
+     * {@code distlock.enabled} is false. Annotated methods run without their locks.
+     *
+     * <p>Remove the property, except in tests that need no locks.
+     */
+    DISABLED(
+            "lock.disabled",
+            WARN,
+            "lock.autoconfigure.DistlockDisabledAutoConfiguration",
+            "distlock.enabled is false: methods with @DistributedLock run without their locks",
+            ""),
+
+    /**
+     * {@code key} evaluates to a collection, which may be an intended composite key. Calls whose collections overlap do not exclude each
+     * other.
+     */
+    COLLECTION_KEY(
+            "lock.collection-key",
+            WARN,
+            "spring.proxy.Findings",
+            "%s does not exclude calls with overlapping elements: key = \"%s\" is one lock for a whole collection.",
+            "To lock each element, put the collection in keys. For one composite key, list its parts: key = \"{#a, #b}\"."),
+
+    /** A key contains an object of a final class without {@code toString()}. Equal arguments get different locks. */
+    IDENTITY_KEY(
+            "lock.identity-key",
+            STRICT,
+            "spring.proxy.Findings",
+            "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
+            "Use a property that identifies it, such as #order.id."),
+
+    /**
+     * A key contains an object whose class has no {@code toString()}, although a subclass may have one. Equal arguments can get different
+     * locks.
+     */
+    POSSIBLE_IDENTITY_KEY(
+            "lock.possible-identity-key",
+            WARN,
+            "spring.proxy.Findings",
+            "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
+            "Use a property that identifies it, such as #order.id."),
+
+    /**
+     * A lock is acquired programmatically inside a writing transaction, and released before that transaction ends. The next holder can read
+     * the old data, and updates can be lost.
+     */
+    EARLY_RELEASE(
+            "lock.early-release",
+            WARN,
+            "lock.interceptor.call.EarlyReleaseCheck",
+            "Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can read the data"
+                    + " before this transaction commits, so updates can be lost.",
+            "Acquire the lock before the transaction begins, use @DistributedLock, or release the lock in"
+                    + " TransactionSynchronization.afterCompletion. Ignore this warning if the lock does not protect data that this transaction"
+                    + " writes."),
+
+    /**
+     * An annotated lock is acquired inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can miss the changes of
+     * the previous holder, and updates can be lost.
+     */
+    INSIDE_SNAPSHOT(
+            "lock.inside-snapshot",
+            STRICT,
+            "lock.interceptor.call.SpringAfterTransaction",
+            "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
+                    + " previous lock holder, and updates can be lost.",
+            "Acquire the lock before the transaction begins, or use READ COMMITTED."),
+
+    /**
+     * A reactive method acquires its lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction, or a method acquires one after
+     * a distributed transaction has taken a snapshot. That snapshot can miss the changes of the previous holder.
+     */
+    POSSIBLY_INSIDE_SNAPSHOT(
+            "lock.possibly-inside-snapshot",
+            WARN,
+            "lock.interceptor.call.SpringAfterTransaction",
+            "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
+                    + " previous lock holder, and updates can be lost.",
+            "Acquire the lock before the transaction begins, or use READ COMMITTED."),
+
+    /**
+     * A locked method has changed an entity or row that JPA or MyBatis had cached before the lock. The lock did not prevent a lost update.
+     *
+     * <p>Acquire the lock before the data is read, or refresh the data under the lock.
+     */
+    DATA_READ_BEFORE_LOCK(
+            "lock.data-read-before-lock",
+            NEVER_REJECTED,
+            "lock.interceptor.session.SessionCacheCheck",
+            "Lock '%s' does not prevent lost updates in %s: %s",
+            ""),
+
+    /**
+     * A section of {@code distlock.locks} resembles the name of an annotated lock, but differs from it. Its settings do not apply to that
+     * lock.
+     *
+     * <p>Correct the name, unless that lock is acquired programmatically.
+     */
+    UNKNOWN_SECTION(
+            "lock.unknown-section",
+            WARN,
+            "lock.autoconfigure.advice.LockSectionCheck",
+            "%s is for a lock that no annotation names.",
+            "Did you mean '%s'? Ignore this if the lock is acquired programmatically"),
+
+    /**
+     * A section of {@code distlock.locks} has characters that no lock name can have. Its settings have no effect.
+     *
+     * <p>Correct the name.
+     */
+    INVALID_SECTION(
+            "lock.invalid-section",
+            WARN,
+            "lock.autoconfigure.advice.LockSectionCheck",
+            "%s has no effect: names of locks have only a to z, 0 to 9 and dashes",
+            ""),
+
+    /** JDBC locks cannot reserve connections of their own. They wait while the application's pool is exhausted, so leases can expire. */
+    SHARED_POOL(
+            "lock.shared-pool",
+            WARN,
+            "lock.autoconfigure.jdbc.LockDataSources",
+            "Locks share the connections of the application and wait when its pool is exhausted.",
+            "Reserving connections requires a HikariCP or Druid pool, and HikariCP on the class path. Define a DataSource with two"
+                    + " connections as @Bean(defaultCandidate = false), and set distlock.jdbc.data-source to its name"),
+
+    /** The application sets a connect string, and also has a {@code CuratorFramework} bean. Locks use the bean's servers. */
+    UNUSED_CONNECT_STRING(
+            "lock.unused-connect-string",
+            STRICT,
+            "lock.autoconfigure.zookeeper.ZooKeeperLockStoreFactory",
+            "distlock.zookeeper.connect-string has no effect: locks use the CuratorFramework bean '%s'.",
+            "Remove the property or the bean."),
+
+    /** The ZooKeeper client of locks has no credentials. Any client can read and remove the locks. */
+    OPEN_ZOOKEEPER(
+            "lock.open-zookeeper",
+            WARN,
+            "lock.autoconfigure.zookeeper.ZooKeeperLockStoreFactory",
+            "Every client that reaches ZooKeeper at %s can read and remove the locks:",
+            "set distlock.zookeeper.auth.credentials, or distlock.zookeeper.acl=open if that is meant"),
+
+    /**
+     * A lock has {@code keep-idle}, but its store cannot notify the holder of waiters. The lock is released after each call, which is slower
+     * but safe.
+     *
+     * <p>Remove the setting, or use Redis or ZooKeeper.
+     */
+    KEEP_IDLE_UNSUPPORTED(
+            "lock.keep-idle-unsupported",
+            NEVER_REJECTED,
+            "lock.engine.LockEngine",
+            "Lock '%s' is not kept for %s between calls: store '%s' cannot promptly notify a process of waiters",
+            ""),
+
+    /**
+     * A ShedLock task has a {@code lockAtLeastFor} of more than 24 hours. Its lock is released after 24 hours.
+     *
+     * <p>Lower the value, or let the schedule keep the runs apart.
+     */
+    SHEDLOCK_HOLD_LIMIT(
+            "lock.shedlock-hold-limit",
+            NEVER_REJECTED,
+            "lock.shedlock.DistlockLockProvider",
+            "Lock '%s' is held for at least %s, which is the maximum, instead of its lockAtLeastFor of %s",
+            "");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    LockProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

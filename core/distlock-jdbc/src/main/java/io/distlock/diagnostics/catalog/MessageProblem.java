@@ -1,0 +1,135 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Transactional messages. */
+public enum MessageProblem implements Problem {
+    /** Transactional messages cannot reserve connections of their own. Delivery fails while the application's pool is exhausted. */
+    SHARED_POOL(
+            "messages.shared-pool",
+            STRICT,
+            "txn.autoconfigure.messaging.MessageDatabase",
+            "Transactional messages share the connections of DataSource '%s', which %s. They use the database that background threads get,"
+                    + " and fail while its pool is exhausted.",
+            "Set distlock.txn.messages.data-source to a singleton HikariCP or Druid pool for one database."),
+
+    /**
+     * {@code spring.kafka.producer.value-serializer} is a JSON serializer, and Spring Cloud Stream's binder inherits it. Its bindings send
+     * Base64 strings.
+     */
+    BINDER_SERIALIZER(
+            "messages.binder-serializer",
+            WARN,
+            "txn.autoconfigure.messaging.CloudStreamBinder",
+            "Spring Cloud Stream's Kafka binder inherits the JSON serializer in spring.kafka.producer.value-serializer, so bindings"
+                    + " without use-native-encoding or a serializer of their own send Base64 strings.",
+            "If you set it for transactional messages, remove it. Leave the serializers of spring.kafka.producer to Spring Cloud Stream."
+                    + " Declare a KafkaTemplate bean with its own serializers, and name it with withTemplate()"),
+
+    /**
+     * A transaction sends many unordered messages where distlock cannot collect them until the commit. Each one rewrites all earlier ones,
+     * which floods the database's log.
+     */
+    REWRITTEN(
+            "messages.rewritten",
+            NEVER_REJECTED,
+            "txn.messaging.MessageRelay",
+            "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that is not a"
+                    + " bean. Each one rewrites all earlier ones, which floods the database's log.",
+            "Send them from a @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
+                    + " upgraded and its tables exist"),
+
+    /** Instances with the same name and database are connected to different brokers. They deliver each other's messages to the wrong one. */
+    OTHER_CLUSTER(
+            "messages.other-cluster",
+            NEVER_REJECTED,
+            "txn.autoconfigure.messaging.ClusterIdentity",
+            "Message %s of template '%s' was stored for %s '%s', but this instance has delivered it to '%s'. Instances with the same"
+                    + " spring.application.name and database deliver each other's messages.",
+            "Unless you are migrating the broker, connect them to the same one, or give them different names or databases.%s"),
+
+    /**
+     * A template has a subclass, post-processor or expression of its own. Transactional messages are not sent through the template, so they
+     * skip that logic.
+     */
+    CUSTOMIZATION_SKIPPED(
+            "messages.customization-skipped",
+            WARN,
+            "txn.autoconfigure.messaging.Customizations",
+            "Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s.",
+            "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
+
+    /**
+     * Messages are ordered, but the Kafka producer has a partitioner that ignores keys, or no idempotence. The messages of a key can lose
+     * their order.
+     */
+    ORDER_NOT_KEPT(
+            "messages.order-not-kept",
+            WARN,
+            "txn.autoconfigure.messaging.KafkaWarnings",
+            "distlock.txn.messages.ordered is true, but the messages of KafkaTemplate '%s' can lose their order, because %s %s.",
+            "Remove that setting, or name a template without it with withTemplate()"),
+
+    /**
+     * RabbitMQ returned a message with an {@code x-delay} header as unroutable, as a delayed exchange does for every message. It counts as
+     * delivered, and is lost if the exchange is not a delayed one.
+     */
+    DELAYED_UNROUTABLE(
+            "messages.delayed-unroutable",
+            NEVER_REJECTED,
+            "txn.autoconfigure.messaging.RabbitBroker",
+            "Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages count as"
+                    + " delivered, because a delayed exchange returns all of them.",
+            "If it is one, send them with withMandatory(false). Otherwise they are lost: bind a queue, or remove the header"),
+
+    /**
+     * An ordered message is sent under a transaction manager that is not a bean. Its place in the order is fixed when it is sent, and not at
+     * the commit.
+     */
+    UNOBSERVED_MANAGER(
+            "messages.unobserved-manager",
+            WARN,
+            "txn.autoconfigure.messaging.LocalOutbox",
+            "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it is sent, and not"
+                    + " at the commit.",
+            "Send it after the locks are acquired, or declare the manager as a bean"),
+
+    /** A message is sent in a local transaction of another database than the one that stores messages. They cannot commit together. */
+    OTHER_DATABASE(
+            "messages.other-database",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.messaging.LocalOutbox",
+            "The local transaction works in %s, but messages are stored in %s, so they cannot commit together.",
+            "Set distlock.txn.messages.data-source to this database, or use distlock.txn.xa.enabled=true for several"),
+
+    /**
+     * A message, or all messages of one transaction, exceed the [limit](limits.md) of their table. The message is not stored.
+     *
+     * <p>Send a reference instead of the data, or split the work into several transactions.
+     */
+    TOO_LARGE(
+            "messages.too-large",
+            ALWAYS_REJECTED,
+            "txn.messaging.MessageRelay",
+            "The message for '%s' is too large: %s",
+            "");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    MessageProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

@@ -1,0 +1,159 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.RECURRING;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** TCC. */
+public enum TccProblem implements Problem {
+    /** A try with the fence {@code INTENT} writes in its caller's transaction. A rollback undoes those writes, and then calls cancel. */
+    JOINED_WRITES(
+            "tcc.joined-writes",
+            WARN,
+            "txn.autoconfigure.tcc.TccAdvisor",
+            "@Try method %s.%s has the fence INTENT and writes in its caller's transaction. A rollback undoes those writes, and then calls"
+                    + " cancel.",
+            "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX."),
+
+    /**
+     * A try registers an after-commit callback, or publishes a transactional event. It runs at the try's local commit, even if the transaction
+     * later rolls back.
+     */
+    CALLBACK_IN_TRY(
+            "tcc.callback-in-try",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.tcc.TryCallbacks",
+            "@Try method %s.%s registered the transaction callback %s. The callback sees the local commit of the try, even if the"
+                    + " distributed transaction later rolls back.",
+            "Publish the event or register the callback in the @Confirm or @Cancel method, or use TransactionalMessages."),
+
+    /** A retried try belongs to a bean whose proxy is frozen, opaque or wrapped. Each attempt can be a new branch with another idempotency key. */
+    RETRY_AS_NEW_BRANCH(
+            "tcc.retry-as-new-branch",
+            WARN,
+            "txn.autoconfigure.tcc.RetriedTryAdvisor",
+            "Each retry of a @Try method of %s can be a new branch with another idempotency key, because the bean's proxy is frozen,"
+                    + " opaque or wrapped in another one.",
+            "Retry inside the method instead"),
+
+    /**
+     * A retry annotation runs inside the local transaction of a try, confirm or cancel. The writes of a failed attempt are not rolled back
+     * before the next.
+     *
+     * <p>On a try, use Spring's {@code @Retryable} or retry in the caller. Remove it from confirm and cancel, which are retried anyway.
+     */
+    RETRY_IN_ONE_TRANSACTION(
+            "tcc.retry-in-one-transaction",
+            WARN,
+            "txn.autoconfigure.tcc.RetryAnnotations",
+            "The retries of %s.%s run in one local transaction, so the writes of a failed attempt are not rolled back before the next.",
+            "%s"),
+
+    /** The branch table has open branches of a participant that the application no longer has. They stay open. */
+    UNKNOWN_PARTICIPANT(
+            "tcc.unknown-participant",
+            NEVER_REJECTED,
+            "txn.autoconfigure.tcc.AbandonedBranches",
+            "%s open branches wait for participant '%s', which this application does not have: they remain open unless another application"
+                    + " uses the same table.",
+            "If its method, class or application has another name now, add the old one until they have ended"),
+
+    /**
+     * A try is routed to another schema than its confirm and cancel, and there is no {@code DatabaseRouting} bean. Phase two can use the wrong
+     * schema.
+     */
+    OTHER_SCHEMA(
+            "tcc.other-schema",
+            WARN,
+            "txn.autoconfigure.tcc.HomeDatabase",
+            "A participant works in %s, but its confirm and cancel run in %s.",
+            "Unless they select the schema themselves, create table %s in each schema. %s"),
+
+    /**
+     * A try is routed to another database than its confirm and cancel. They would not find its branch.
+     *
+     * <p>Define a {@code DatabaseRouting} bean, or name a transaction manager with one database in
+     * {@code distlock.txn.tcc.transaction-manager}.
+     */
+    OTHER_DATABASE(
+            "tcc.other-database",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.tcc.HomeDatabase",
+            "A participant cannot work in another database than its confirm and cancel: this thread is routed to %s, theirs to %s. %s",
+            ""),
+
+    /**
+     * Two {@code DatabaseRouting} keys select different schemas, but share one branch table. Another instance can confirm or cancel in the
+     * wrong schema.
+     */
+    SHARED_BRANCH_TABLE(
+            "tcc.shared-branch-table",
+            WARN,
+            "txn.autoconfigure.tcc.TccManagers",
+            "The DatabaseRouting keys '%s' and '%s' share one branch table in %s, so another instance can confirm or cancel in the wrong"
+                    + " schema.",
+            "Create table %s in each schema"),
+
+    /**
+     * A try works in a database that {@code DatabaseRouting.all()} does not list. A rollback can skip its cancel, and a commit can stay
+     * pending.
+     */
+    UNLISTED_DATABASE(
+            "tcc.unlisted-database",
+            WARN,
+            "txn.tcc.TccBean",
+            "A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed databases, so"
+                    + " a rollback can skip the cancel and a commit can stay pending.",
+            "Add the key to all() on every instance before its first try. If it is an alias, return the listed key from current()"),
+
+    /** An argument of a try loses or changes data when it is stored as JSON. Confirm and cancel get another value. */
+    ARGUMENT_CHANGED(
+            "tcc.argument-changed",
+            STRICT,
+            "txn.tcc.TccBranchParticipant",
+            "Arguments of '%s' do not reach confirm and cancel unchanged: argument %s is lost or changed in JSON.",
+            "Declare its exact type, pass it as a separate parameter, or make the field transient if it is not needed."),
+
+    /** The class of an argument has lost or renamed a field since the try. Confirm or cancel runs without its value. */
+    FIELD_REMOVED(
+            "tcc.field-removed",
+            RECURRING,
+            "txn.tcc.TccBranchParticipant",
+            "Branch %s has recorded fields that its argument classes no longer read: %s. Confirm or cancel runs without them.",
+            "Check the result, and add @JsonAlias to a renamed field."),
+
+    /** A try, confirm or cancel caught an SQL error and continued, but PostgreSQL has aborted its transaction. The step fails. */
+    IGNORED_SQL_ERROR(
+            "tcc.ignored-sql-error",
+            ALWAYS_REJECTED,
+            "txn.tcc.FencedTransactions",
+            "The method of branch %s has ignored a SQL error, after which PostgreSQL can only roll back.",
+            "Let the exception propagate, or run that statement under a savepoint"),
+
+    /** The arguments of a try exceed {@code distlock.txn.tcc.arguments-length-max}. They cannot be stored, so the try does not run. */
+    ARGUMENTS_TOO_LARGE(
+            "tcc.arguments-too-large",
+            ALWAYS_REJECTED,
+            "txn.tcc.codec.ArgumentCodec",
+            "Arguments of '%s' have more than %s characters of JSON, which is the limit:",
+            "pass a key instead of the data");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    TccProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

@@ -1,0 +1,265 @@
+package io.distlock.diagnostics.catalog;
+
+import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.RECURRING;
+import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.WARN;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Definition;
+import io.distlock.diagnostics.Problem;
+
+/** Distributed transactions in every mode. */
+public enum TransactionProblem implements Problem {
+    /**
+     * A transaction writes, and a class of the application refers to the locks of Redisson, Spring Integration or lock4j. If it releases such
+     * a lock inside the transaction, the next holder reads old rows, and updates are lost.
+     *
+     * <p>The check reads the classes of beans, and those in and beside the application's package. It misses other classes, and native images.
+     */
+    OTHER_LOCK_LIBRARY(
+            "txn.other-lock-library",
+            WARN,
+            "txn.autoconfigure.incoming.OtherLockLibraries",
+            "This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released before"
+                    + " the changes commit, so its next holder can read old rows and overwrite an update.",
+            "Where it protects database changes, use @DistributedLock, which is held until the outcome."),
+
+    /**
+     * The application has {@code @DistributedTransaction} methods, but no services, JTA, participants or messages. If they call other
+     * services, those calls stay after a rollback.
+     */
+    NOTHING_TO_COORDINATE(
+            "txn.nothing-to-coordinate",
+            WARN,
+            "txn.autoconfigure.advice.NothingToCoordinateCheck",
+            "The application has @DistributedTransaction methods, but nothing to coordinate besides one local database. A rollback does"
+                    + " not undo calls to other services.",
+            "If it calls any, set distlock.txn.services and distlock.txn.secret, and check their indentation and profile. Otherwise,"
+                    + " @Transactional is enough."),
+
+    /**
+     * {@code txn.services} is set outside {@code distlock}, or too deep inside it, usually by wrong indentation. It has no effect, so calls to
+     * other services stay after a rollback.
+     */
+    MISPLACED_SERVICES(
+            "txn.misplaced-services",
+            WARN,
+            "txn.autoconfigure.IncompleteSettings",
+            "%s is set, but distlock.txn.services is not, so a rollback does not undo calls to other services.",
+            "Move the section 'txn' directly below 'distlock'."),
+
+    /**
+     * {@code distlock.txn.enabled} is false. Annotated methods run without their transactions.
+     *
+     * <p>Remove the property, except in tests that need no transactions.
+     */
+    DISABLED(
+            "txn.disabled",
+            WARN,
+            "txn.autoconfigure.DistributedTransactionDisabledAutoConfiguration",
+            "distlock.txn.enabled is false: methods with @DistributedTransaction run without their transactions",
+            ""),
+
+    /**
+     * The decision log is {@code memory}. After a crash, prepared branches stay in doubt and keep their locks.
+     *
+     * <p>Use a JDBC, ZooKeeper or Paxos log outside tests.
+     */
+    MEMORY_LOG(
+            "txn.memory-log",
+            NEVER_REJECTED,
+            "txn.autoconfigure.MemoryDecisionLogFactory",
+            "Decisions of distributed transactions are kept in memory: a crash leaves prepared branches in doubt",
+            ""),
+
+    /**
+     * A Spring test has {@code distlock.txn.services}, but no secret. Its calls to other services do not join its transactions.
+     *
+     * <p>If the test's {@code application.yml} hides the main one, repeat {@code distlock.txn.services} there too. To accept the warning, add
+     * its ID to {@code distlock.diagnostics.ignore}.
+     */
+    TEST_DEFAULTS(
+            "txn.test-defaults",
+            NEVER_REJECTED,
+            "txn.autoconfigure.testcontext.TestDefaults",
+            "In this test, transactions are neither propagated to other services nor accepted from them.",
+            "Set distlock.txn.secret to test with real services."),
+
+    /** The {@code businessKey} expression fails for the arguments of a call. The transaction runs, but cannot be found by its key. */
+    BUSINESS_KEY_FAILED(
+            "txn.business-key-failed",
+            WARN,
+            "txn.autoconfigure.interceptor.BusinessKey",
+            "%s runs without a business key: %s.",
+            "Use ?. in businessKey for values that can be null"),
+
+    /** A method without rollback rules threw a checked exception. As with {@code @Transactional}, its transaction has committed. */
+    COMMITTED_DESPITE_EXCEPTION(
+            "txn.committed-despite-exception",
+            NEVER_REJECTED,
+            "txn.autoconfigure.interceptor.DistributedTransactionInterceptor",
+            "%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default.",
+            "Set rollbackFor = Exception.class, or noRollbackFor if this is intended"),
+
+    /** An annotated method returns a future that is not complete. Its transaction rolls back, but the work on other threads is not undone. */
+    INCOMPLETE_FUTURE(
+            "txn.incomplete-future",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.interceptor.DistributedTransactionInterceptor",
+            "%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not undone.",
+            "Do the work in the method, and return CompletableFuture.completedFuture(result)"),
+
+    /**
+     * Code catches the core's {@code TransactionInDoubtException} around a direct call of an annotated method, which throws Spring's. The
+     * catch block never runs. Indirect calls, exception handlers and retry settings are not checked.
+     */
+    WRONG_IN_DOUBT_EXCEPTION(
+            "txn.wrong-in-doubt-exception",
+            STRICT,
+            "txn.autoconfigure.interceptor.InDoubtCatchCheck",
+            "%s.%s catches %s, but @DistributedTransaction methods throw %s.",
+            "Change the import, or use InDoubtFailure.find(exception), which recognizes both."),
+
+    /**
+     * A writing {@code @Transactional} method calls a {@code @DistributedTransaction} method. The two commit separately, and deadlock if both
+     * change one row.
+     *
+     * <p>Put {@code @DistributedTransaction} on the outer method. In a {@code @Transactional} test, set {@code distlock.txn.services} if the
+     * application does, or use {@code @AutoConfigureTestTransactions}.
+     */
+    INSIDE_LOCAL_TRANSACTION(
+            "txn.inside-local-transaction",
+            STRICT_OR_SERVICES,
+            "txn.autoconfigure.manager.DistributedTransactionManager",
+            "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
+                    + " other, each needs a connection, and they deadlock if both change one row.",
+            "%s"),
+
+    /**
+     * A writing {@code @Transactional} method calls a {@code @DistributedTransaction} method with {@code REQUIRES_NEW}. The two commit
+     * separately, and deadlock if both change one row.
+     *
+     * <p>Put {@code @DistributedTransaction} on the outer method, unless they are meant to be independent.
+     */
+    NEW_INSIDE_LOCAL_TRANSACTION(
+            "txn.new-inside-local-transaction",
+            WARN,
+            "txn.autoconfigure.manager.DistributedTransactionManager",
+            "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
+                    + " other, each needs a connection, and they deadlock if both change one row.",
+            "%s"),
+
+    /** A method names another decision log than the transaction that it would join. It cannot join. */
+    OTHER_DECISION_LOG(
+            "txn.other-decision-log",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.manager.DistributedTransactionManager",
+            "'%s' asks for decision log '%s', but would join transaction '%s' (%s), whose log is '%s';",
+            "give both the same log, or use REQUIRES_NEW"),
+
+    /**
+     * A distributed transaction has propagation {@code NESTED}. A prepared branch cannot be undone in part.
+     *
+     * <p>Use {@code REQUIRED}, or {@code REQUIRES_NEW} if the work may commit independently.
+     */
+    NESTED(
+            "txn.nested",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.manager.DistributedTransactionManager",
+            "A distributed transaction cannot be nested: a prepared branch cannot be undone in part",
+            ""),
+
+    /**
+     * A transaction callback uses a {@code ThreadLocal}. It runs after the outcome, possibly on another thread, so it can miss the value or
+     * leave it behind.
+     */
+    CALLBACK_THREAD_LOCAL(
+            "txn.callback-thread-local",
+            WARN,
+            "txn.autoconfigure.synchronization.CallbackThreadLocals",
+            "The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly"
+                    + " on another thread. It can miss that value, or leave it on the first thread.",
+            "Pass the value in the callback or its event, and clean up the thread in beforeCompletion."),
+
+    /**
+     * A statement waited for a row lock for longer than {@code distlock.txn.lock-wait}. It fails, and its transaction rolls back.
+     *
+     * <p>On MySQL and MariaDB, a statement also locks the rows and gaps that it scans, so calls for different rows can block each other. Add
+     * an index, or use {@code READ COMMITTED}.
+     */
+    LOCK_WAIT_TIMEOUT(
+            "txn.lock-wait-timeout",
+            RECURRING,
+            "txn.xa.ConnectionLockWait",
+            "Transaction %s timed out waiting for a row lock; its limit is %s ms.",
+            "If the row is in high demand, shorten the transactions or raise distlock.txn.lock-wait in the service that owns the row. If"
+                    + " transactions wait for each other, make them call services and update rows in the same order. A longer limit does not help if"
+                    + " the holder is a branch in doubt, which the endpoint 'transactions' lists, or waits for a connection of an exhausted pool.%s"),
+
+    /** A transaction uses its connection after its timeout. It has rolled back, so that its locks are released. */
+    CONNECTION_CUT_OFF(
+            "txn.connection-cut-off",
+            ALWAYS_REJECTED,
+            "txn.xa.BranchConnection",
+            "Connection of %s was cut off: %s.",
+            "Set the timeout of its annotation, or distlock.txn.timeout"),
+
+    /**
+     * The application sends {@code COMMIT} or {@code ROLLBACK} to PostgreSQL inside a distributed transaction. What it has committed remains,
+     * and the rest rolls back.
+     */
+    ENDED_BY_APPLICATION(
+            "txn.ended-by-application",
+            ALWAYS_REJECTED,
+            "txn.xa.PostgresWork",
+            "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed that"
+                    + " way remain, and the rest rolls back.",
+            "Let the distributed transaction complete it"),
+
+    /**
+     * The application caught an SQL error and continued, but PostgreSQL has aborted the transaction. The distributed transaction rolls back.
+     *
+     * <p>Let the exception propagate, or run that statement under a savepoint.
+     */
+    IGNORED_SQL_ERROR(
+            "txn.ignored-sql-error",
+            ALWAYS_REJECTED,
+            "txn.xa.PostgresWork",
+            "The database aborted the transaction after an error that the application ignored",
+            ""),
+
+    /** A transaction has reached the limit of branches. The next participant or call is rejected. */
+    TOO_MANY_BRANCHES(
+            "txn.too-many-branches",
+            ALWAYS_REJECTED,
+            "txn.engine.BranchCounter",
+            "%s has %s branches already, which is the limit.",
+            "Each @Try call is a branch, and so is each remote call that wrote, failed or is in progress: pass a list to one call instead"
+                    + " of calling once per item"),
+
+    /**
+     * An {@code EntityManager} is used in a distributed transaction, but in no local one. Its changes would be lost, so the transaction rolls
+     * back.
+     */
+    ENTITY_MANAGER_OUTSIDE_TRANSACTION(
+            "txn.entity-manager-outside-transaction",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.manager.UnboundEntityManagers",
+            "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;",
+            "move it into a method with @Transactional, also where it only reads");
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
+    private final Definition definition;
+
+    TransactionProblem(String id, DefaultAction action, String logger, String text, String remedy) {
+        this.definition = new Definition(id, action, logger, text, remedy);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

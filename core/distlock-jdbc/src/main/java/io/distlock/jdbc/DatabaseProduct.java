@@ -1,0 +1,39 @@
+package io.distlock.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** The kind of database behind a connection, according to its driver. */
+public enum DatabaseProduct {
+    POSTGRESQL,
+
+    /** Also MariaDB, which Connector/J calls MySQL. */
+    MYSQL,
+
+    H2,
+    OTHER;
+
+    public static DatabaseProduct of(Connection connection) throws SQLException {
+        return switch (nameOf(connection)) {
+            case "PostgreSQL" -> POSTGRESQL;
+            case "MySQL", "MariaDB" -> MYSQL;
+            case "H2" -> H2;
+            default -> OTHER;
+        };
+    }
+
+    /** Whether the server is MariaDB, with either driver. */
+    public static boolean isMariaDb(Connection connection) throws SQLException {
+        return nameOf(connection).equals("MariaDB")
+                || connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+    }
+
+    /** The driver's name for the product, for messages. */
+    public static String nameOf(Connection connection) throws SQLException {
+        return String.valueOf(connection.getMetaData().getDatabaseProductName());
+    }
+
+    public boolean isBehind(Connection connection) throws SQLException {
+        return of(connection) == this;
+    }
+}

@@ -1,0 +1,176 @@
+package io.distlock.txn.sql;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL of a statement, and what it reveals. It is read on demand, and once for all executions. Confined to one thread at a time. */
+public final class StatementText {
+
+    private static final Pattern NOT_CODE = Pattern.compile("'[^']*+'|/\\*.*?(?:\\*/|\\z)|--[^\\n]*+", Pattern.DOTALL);
+    private static final Pattern INSERT = Pattern.compile("\\s*+insert\\b");
+    private static final Pattern LOCKING = Pattern.compile("\\b(?:update|share)\\b", Pattern.CASE_INSENSITIVE);
+    private static final Pattern ROW_COUNT =
+            Pattern.compile("\\b(?:row_count|found_rows)\\s*\\(", Pattern.CASE_INSENSITIVE);
+    private static final Pattern DML = Pattern.compile("[\\s(]*+(?:select|with|insert|update|delete|merge)\\b");
+    private static final Pattern CALL = Pattern.compile("[\\s{?=]*+call\\b");
+    private static final Pattern QUERY = Pattern.compile("[\\s(]*+(?:select|with)\\b[^;]*+[;\\s]*+");
+    private static final Pattern FUNCTION = Pattern.compile("(?<![\\w$\\P{ASCII}])([\\w$\\P{ASCII}]++)\\s*+\\(");
+    private static final Pattern LOCK_OR_QUOTED_FUNCTION = Pattern.compile("\\bfor\\s|\"\\s*+\\(");
+    private static final Pattern UNLOCK = Pattern.compile("\\b(?:pg_advisory_unlock\\w*+|release_lock)\\s*+\\(");
+    private static final Pattern EMPTIED_AT_COMMIT = Pattern.compile("\\bon\\s++commit\\s++delete\\b");
+    private static final Pattern DROPPED_AT_COMMIT = Pattern.compile("\\bon\\s++commit\\s++drop\\b");
+    private static final Pattern IF_NOT_EXISTS = Pattern.compile("\\bif\\s++not\\s++exists\\b");
+    private static final String OWN_TABLES = "distlock_";
+
+    private final SqlEffect effect;
+    private final String sql;
+
+    private @Nullable String code;
+    private @Nullable SqlNames names;
+    private boolean isParsed;
+    private @Nullable SqlNames namesInCode;
+    private boolean isCodeParsed;
+
+    /** @param sql for a batch, its statements separated by semicolons */
+    public StatementText(SqlEffect effect, String sql) {
+        this.effect = effect;
+        this.sql = sql;
+    }
+
+    public static StatementText of(String sql) {
+        return new StatementText(SqlEffect.of(sql), sql);
+    }
+
+    public SqlEffect effect() {
+        return effect;
+    }
+
+    public String sql() {
+        return sql;
+    }
+
+    /** The text in lower case, without comments and string literals. */
+    String code() {
+        if (code == null) {
+            code = NOT_CODE.matcher(sql).replaceAll(" ").toLowerCase(Locale.ROOT);
+        }
+        return code;
+    }
+
+    /** Empty for procedure calls, DDL, unusual names, and text that the supported databases would split differently. */
+    public Optional<SqlNames> names() {
+        if (!isParsed) {
+            names = SqlNames.of(sql).orElse(null);
+            isParsed = true;
+        }
+        return Optional.ofNullable(names);
+    }
+
+    /** The {@linkplain SqlNames#keyOf keys} of the application's tables that it changes. Misses views, routines and triggers. */
+    public List<String> writtenTables() {
+        return effect == SqlEffect.READ ? List.of() : keysOf(tables().stream().flatMap(all -> all.targets().stream()));
+    }
+
+    /** Whether it certainly changes rows, also after {@code WITH}. */
+    public boolean writes() {
+        return effect == SqlEffect.WRITE || !writtenTables().isEmpty();
+    }
+
+    /** As {@link #writtenTables}, for the tables on whose rows its result depends. */
+    public List<String> readTables() {
+        return keysOf(tables().stream().flatMap(all -> all.tables().stream()
+                .filter(table -> all.readsTargets() || !all.targets().contains(table))));
+    }
+
+    /** Whether its result can depend on existing rows, also through a routine. False for a plain insert. */
+    public boolean mayReadTables() {
+        return effect == SqlEffect.READ
+                || isPlainQuery()
+                || isCall()
+                || (tables().isPresent()
+                        ? !readTables().isEmpty()
+                        : isDml() && !INSERT.matcher(code()).lookingAt());
+    }
+
+    /** Whether a query may lock the rows that it reads. */
+    public boolean mayLock() {
+        return LOCKING.matcher(sql).find();
+    }
+
+    /** Whether it asks for the rows of the previous statement, so that no other may run in between. */
+    public boolean usesRowCount() {
+        return ROW_COUNT.matcher(sql).find();
+    }
+
+    public boolean isCommittingScript() {
+        return SqlEffect.isCommittingScript(sql);
+    }
+
+    public List<String> localSettings() {
+        return effect == SqlEffect.UNKNOWN || callsSetConfig() ? SettingNames.namesIn(sql) : List.of();
+    }
+
+    public boolean hasUnnamedLocalSetting() {
+        return callsSetConfig() && SettingNames.hasUnnamedIn(sql);
+    }
+
+    /** A procedure can change any table. */
+    public boolean isCall() {
+        return effect == SqlEffect.UNKNOWN && CALL.matcher(code()).lookingAt();
+    }
+
+    public boolean isDml() {
+        return DML.matcher(code()).lookingAt();
+    }
+
+    /** Includes keywords that precede a parenthesis. */
+    public List<String> functions() {
+        return FUNCTION.matcher(code()).results().map(name -> name.group(1)).toList();
+    }
+
+    /** Whether it is a query without locks, whose effect depends on its {@link #functions}. */
+    public boolean isPlainQuery() {
+        return effect == SqlEffect.UNKNOWN
+                && QUERY.matcher(code()).matches()
+                && !LOCK_OR_QUOTED_FUNCTION.matcher(code()).find();
+    }
+
+    /** Excludes a plain {@code ON COMMIT DROP}, whose second use fails. */
+    public boolean createsTableEmptiedAtCommit() {
+        return effect != SqlEffect.READ
+                && !isDml()
+                && (EMPTIED_AT_COMMIT.matcher(code()).find()
+                        || (DROPPED_AT_COMMIT.matcher(code()).find()
+                                && IF_NOT_EXISTS.matcher(code()).find()));
+    }
+
+    public boolean releasesSessionLock() {
+        return effect == SqlEffect.UNKNOWN && UNLOCK.matcher(code()).find();
+    }
+
+    private boolean callsSetConfig() {
+        return effect != SqlEffect.READ && code().contains("set_config") && isDml();
+    }
+
+    /** Warnings need no certainty, so for them the databases may disagree about a comment or literal. */
+    private Optional<SqlNames> tables() {
+        if (names().isPresent()) {
+            return names();
+        }
+        if (!isCodeParsed) {
+            namesInCode = SqlNames.of(code()).orElse(null);
+            isCodeParsed = true;
+        }
+        return Optional.ofNullable(namesInCode);
+    }
+
+    private static List<String> keysOf(Stream<String> tables) {
+        return tables.map(SqlNames::keyOf)
+                .filter(table -> !table.startsWith(OWN_TABLES))
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package io.distlock.txn.conflict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
+import io.distlock.txn.sql.StatementText;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A trigger is a conflict, whatever the database user may see. */
+@Tag("database")
+class CatalogPrivilegesIT {
+
+    private static final String HIDDEN = "GRANT TRIGGER, EXECUTE";
+    private static final String FOUND = "has a trigger";
+
+    @Test
+    void userWithFewPrivilegesMissesNoTrigger() throws SQLException {
+        try (DatabaseServer server = DatabaseServer.start(Map.of())) {
+            server.createDatabase("shop");
+            String url = server.jdbcUrl("shop");
+            try (Connection admin = DatabaseUrl.dataSource(url).getConnection();
+                    Statement sql = admin.createStatement()) {
+                sql.execute("CREATE TABLE audited (n INT)");
+                if (DatabaseServer.isPostgres()) {
+                    catalogIsPublic(admin, sql);
+                } else {
+                    grantAppliesAfterARestart(url.replaceFirst("\\?.*", ""), sql);
+                }
+            }
+        }
+    }
+
+    private static void catalogIsPublic(Connection admin, Statement sql) throws SQLException {
+        admin.setAutoCommit(false);
+        sql.execute(
+                "CREATE TRIGGER audit BEFORE UPDATE ON audited FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()");
+        sql.execute("CREATE ROLE shop; SET LOCAL ROLE shop");
+
+        assertThat(conflict(admin, List.of())).contains(FOUND);
+    }
+
+    private static void grantAppliesAfterARestart(String url, Statement sql) throws SQLException {
+        sql.execute("CREATE TRIGGER audit BEFORE UPDATE ON audited FOR EACH ROW SET NEW.n = 1");
+        sql.execute("CREATE USER shop@'127.0.0.1'");
+        sql.execute("GRANT SELECT, INSERT, UPDATE, DELETE ON shop.* TO shop@'127.0.0.1'");
+        try (Connection pooled = DriverManager.getConnection(url, "shop", "")) {
+            List<String> atStartup = MySqlGrants.list(pooled);
+            assertThat(conflict(pooled, atStartup)).contains(HIDDEN);
+
+            sql.execute("GRANT TRIGGER, EXECUTE ON shop.* TO shop@'127.0.0.1'");
+
+            assertThat(conflict(pooled, atStartup)).contains(HIDDEN);
+        }
+        try (Connection restarted = DriverManager.getConnection(url, "shop", "")) {
+            assertThat(conflict(restarted, MySqlGrants.list(restarted))).contains(FOUND);
+        }
+    }
+
+    private static String conflict(Connection connection, List<String> atStartup) {
+        return new TableConflicts(() -> atStartup, query -> query.on(connection))
+                .find(connection, StatementText.of("SELECT n FROM item"), Optional.of(Set.of("audited")))
+                .orElse("none");
+    }
+}

@@ -1,0 +1,143 @@
+package io.distlock.documentation;
+
+import io.distlock.diagnostics.DefaultAction;
+import io.distlock.diagnostics.Problem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The page of all problems, written from the catalogs and their Javadoc. */
+final class ProblemsPage {
+
+    private static final String HEAD =
+            """
+            # Problems
+
+            Each warning or rejection about your code or settings ends with an ID, such as `[distlock:joined.unknown-pool]`. Search this page for that
+            ID. Reports about outages, and about the versions and settings of servers and libraries, have none. Nor has an invalid value or annotation,
+            which always fails. For those, see
+            [troubleshooting](../operate/troubleshooting.md).
+
+            To accept one problem and make another fatal, name them in `application.yml`:
+
+            ```yaml
+            distlock:
+              diagnostics:
+                ignore: cache.put-stays
+                reject: joined.unknown-pool
+            ```
+
+            | List | Action |
+            |---|---|
+            | `distlock.diagnostics.ignore` | The problem is only counted |
+            | `distlock.diagnostics.warn` | It is logged once for each method, bean or other subject. Repeats are logged at DEBUG level |
+            | `distlock.diagnostics.reject` | Startup fails, or else the call or the commit, so that the transaction rolls back |
+
+            An entry is an ID, a feature such as `joined.*`, or `*`. The most specific entry wins, also over [`distlock.strict`](strict-mode.md). An entry in
+            several lists gets the strictest action. The actions "always rejected" and "never rejected" below do not change, except that the latter can be ignored.
+
+            To find what needs attention before production, run your tests with everything rejected, and then accept what is intended:
+
+            ```yaml
+            distlock:
+              diagnostics:
+                reject: "*"
+                warn: lock.collection-key
+            ```
+
+            The counter `distlock.problems` has the tags `id` and `action`, and also counts ignored problems and the repeats that a check sees. It appears with the first problem.
+            A problem that is always rejected
+            counts when it ends a transaction. Each problem logs up to 1,000 subjects or, if it is logged each time, 100 lines per minute.
+            """;
+
+    private static final String CATALOGS = "core/distlock-jdbc/src/main/java/io/distlock/diagnostics/catalog/";
+    private static final String JAVADOC = "/\\*\\*((?:(?!\\*/).)*+)\\*/\\s*";
+
+    /** What a constant's Javadoc says. The remedy is empty if the message has it all. */
+    record Explanation(String cause, String consequence, String remedy) {}
+
+    private ProblemsPage() {}
+
+    static String of(List<Problem> problems) {
+        Map<Class<?>, List<Problem>> catalogs = problems.stream()
+                .collect(Collectors.groupingBy(Object::getClass, LinkedHashMap::new, Collectors.toList()));
+        StringBuilder page = new StringBuilder(HEAD);
+        catalogs.forEach((catalog, entries) -> {
+            page.append("\n## %s\n".formatted(javadocOf(catalog, "public enum").replaceFirst("\\.$", "")));
+            entries.forEach(problem -> page.append(entry(problem)));
+        });
+        return page.toString();
+    }
+
+    static Explanation explanationOf(Problem problem) {
+        String[] paragraphs = javadocOf(problem.getClass(), problem + "\\(").split(" <p>", 2);
+        String[] sentences = paragraphs[0].split("(?<=\\.) ", 2);
+        return new Explanation(
+                sentences[0], sentences.length > 1 ? sentences[1] : "", paragraphs.length > 1 ? paragraphs[1] : "");
+    }
+
+    /** The Javadoc replaces a remedy that has arguments, and adds to any other. */
+    static String remedyOf(Problem problem) {
+        String own = problem.definition().remedy().replaceFirst("(?<=\\.)%s$|: %s$", "");
+        String added = explanationOf(problem).remedy();
+        if (own.isEmpty() || (own.contains("%s") && !added.isEmpty())) {
+            return added;
+        }
+        String sentence = own.substring(0, 1).toUpperCase(Locale.ROOT) + own.substring(1);
+        return (plain(sentence) + (sentence.endsWith(".") ? " " : ". ") + added).strip();
+    }
+
+    private static String entry(Problem problem) {
+        Explanation explanation = explanationOf(problem);
+        String text = problem.definition().text();
+        return """
+
+                ### %s
+                %s
+                - **Cause:** %s
+                - **Consequence:** %s
+                - **Remedy:** %s
+                - **Action:** %s
+                """
+                .formatted(
+                        problem.id(),
+                        text.replace("%s", "").length() < 5 ? "" : "\n> " + plain(text) + "\n",
+                        explanation.cause(),
+                        explanation.consequence(),
+                        remedyOf(problem),
+                        describe(problem.definition().defaultAction()));
+    }
+
+    private static String describe(DefaultAction action) {
+        return switch (action) {
+            case WARN -> "Warning.";
+            case STRICT -> "Warning; rejected in strict mode.";
+            case STRICT_OR_SERVICES -> "Warning; rejected in strict mode, and with a list of services.";
+            case SERVICES -> "Warning; rejected with a list of services.";
+            case NEVER_REJECTED -> "Warning; never rejected.";
+            case RECURRING -> "Warning each time; never rejected.";
+            case ALWAYS_REJECTED -> "Always rejected.";
+        };
+    }
+
+    private static String plain(String template) {
+        return template.replace("%s", "…").replaceAll("[<*_\\[\\\\]", "\\\\$0");
+    }
+
+    private static String javadocOf(Class<?> catalog, String declaration) {
+        String source = Repository.read(Repository.ROOT.resolve(CATALOGS + catalog.getSimpleName() + ".java"));
+        Matcher javadoc = Pattern.compile(JAVADOC + declaration, Pattern.DOTALL).matcher(source);
+        if (!javadoc.find()) {
+            throw new IllegalStateException("%s has no Javadoc for %s".formatted(catalog, declaration));
+        }
+        return javadoc.group(1)
+                .replaceAll("(?m)^\\s*\\*", " ")
+                .replaceAll("\\s+", " ")
+                .replaceAll("\\{@code ([^}]*)}", "`$1`")
+                .strip();
+    }
+}
