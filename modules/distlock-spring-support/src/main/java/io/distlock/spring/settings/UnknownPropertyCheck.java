@@ -125,7 +125,8 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             List<String> sameEnding = names.stream()
                     .filter(other -> NearestName.uniform(other).endsWith(last))
                     .toList();
-            String typed = String.join(".", elements);
+            // No edit distance relates the word to its abbreviation.
+            String typed = String.join(".", elements).replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
             return "%s is not a known property and has no effect; the nearest name is %s."
                     .formatted(
                             name,
