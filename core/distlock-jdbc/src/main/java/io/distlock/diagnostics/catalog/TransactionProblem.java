@@ -17,7 +17,8 @@ public enum TransactionProblem implements Problem {
      * A transaction writes, and a class of the application refers to the locks of Redisson, Spring Integration or lock4j. If it releases such
      * a lock inside the transaction, the next holder reads old rows, and updates are lost.
      *
-     * <p>The check reads the classes of beans, and those in and beside the application's package. It misses other classes, and native images.
+     * <p>The check reads the application's packages and the classes of its beans. It misses other classes, such as a static helper of a common
+     * module, and native images.
      */
     OTHER_LOCK_LIBRARY(
             "txn.other-lock-library",

@@ -51,11 +51,7 @@ final class OtherLockLibraries {
         }
         Set<Library> used = new HashSet<>();
         forEachClass(beans, reader -> present.stream()
-                .filter(library -> !used.contains(library)
-                        && !FRAMEWORKS
-                                .matcher(reader.getClassName().replace('/', '.'))
-                                .lookingAt()
-                        && refersTo(reader, library.locks()))
+                .filter(library -> !used.contains(library) && refersTo(reader, library.locks()))
                 .forEach(used::add));
         return present.stream()
                 .filter(used::contains)
@@ -72,29 +68,21 @@ final class OtherLockLibraries {
                 : Stream.empty();
     }
 
-    /** The classes of a common module are usually beside the application's package, or are beans. */
+    /** The beans of a common module can be outside the application's packages. */
     private static void forEachClass(ConfigurableListableBeanFactory beans, Consumer<ClassReader> visitor) {
         if (AutoConfigurationPackages.has(beans)) {
             ApplicationClasses.forEach(
-                    AutoConfigurationPackages.get(beans).stream()
-                            .map(OtherLockLibraries::withSiblings)
-                            .distinct()
-                            .toList(),
+                    AutoConfigurationPackages.get(beans),
                     new PathMatchingResourcePatternResolver(beans.getBeanClassLoader()),
                     visitor);
         }
         Stream.of(beans.getBeanDefinitionNames())
                 .map(name -> beans.getType(name, false))
                 .filter(Objects::nonNull)
-                .flatMap(type -> Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass))
+                .map(ClassUtils::getUserClass)
                 .filter(type -> !FRAMEWORKS.matcher(type.getName()).lookingAt())
                 .distinct()
                 .forEach(type -> read(type, visitor));
-    }
-
-    /** Returns the parent package, unless that is a top-level domain. */
-    private static String withSiblings(String name) {
-        return name.indexOf('.') < name.lastIndexOf('.') ? ClassUtils.getPackageName(name) : name;
     }
 
     private static void read(Class<?> type, Consumer<ClassReader> visitor) {

@@ -96,13 +96,6 @@ class SilentLossTests {
     }
 
     @Test
-    void lockInTheSuperclassOfABeanCounts(CapturedOutput output) {
-        runner.withBean(DefaultLockRegistry.class).withBean(LockingOrders.class).run(SilentLossTests::write);
-
-        assertThat(output).contains(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
-    }
-
-    @Test
     void lockLibraryThatNoClassUsesIsQuiet(CapturedOutput output) {
         runner.withBean(DefaultLockRegistry.class).run(SilentLossTests::write);
 
@@ -136,12 +129,4 @@ class SilentLossTests {
     }
 
     record LockUser(LockRegistry<?> locks) {}
-
-    static class Locking {
-        void lock(LockRegistry<?> locks) {
-            locks.obtain("stock").lock();
-        }
-    }
-
-    static class LockingOrders extends Locking {}
 }
