@@ -10,82 +10,75 @@
 (* acknowledgement of each vote. Any instance can receive a command, any number of *)
 (* times.                                                                          *)
 (*                                                                                 *)
-(* One rule rests on time: an instance that finds no trace of a delivery without a *)
-(* fingerprint acknowledges it after a waiting period. The model assumes that the  *)
-(* stores which it lacks have been recovered by then (WaitedOut). It assumes       *)
-(* nothing about the duration of a failover in the stores that it has.             *)
+(* One rule rests on time: an instance that finds no trace of a vote without a     *)
+(* name acknowledges it after a waiting period. Only with WaitSuffices does the    *)
+(* model assume that the stores which it lacks have been recovered by then. It     *)
+(* assumes nothing about the duration of a failover.                               *)
 (*                                                                                 *)
-(* Left out: hash collisions, the branches of duplicate deliveries (see            *)
-(* RemoteBranches), store checks that exceed the limit of votes, writes that the   *)
-(* standby lacks, and instances of releases that lack these rules.                 *)
+(* Left out: databases that have only a name, a call that works in both of two     *)
+(* colliding databases, the branches of duplicate deliveries (see RemoteBranches), *)
+(* store checks that exceed the limit of votes, writes that the standby lacks, and *)
+(* instances of releases that lack these rules.                                    *)
 (***********************************************************************************)
 EXTENDS FiniteSets, Naturals
 
 CONSTANTS
     Stores,
     Instances,
+    Tables,            \* the stores that share one number; the others are databases
     FailingOver,       \* the stores that can lead to a replica for a while, at any time and for each instance separately
     Replicas,          \* the stores that always lead to a replica
+    Lookalikes,        \* the stores whose fingerprints collide
+    OnlyAdds,          \* the instance that takes the call has all stores of the others
     Levels,            \* of the call: the number of a third-level delivery has no room for a fingerprint
-    ConnectsAtStartup, \* FALSE: an instance can vote before its first session has identified a database
-    NamesStores,       \* an instance with several stores names them in its vote; FALSE: the vote names none
-    ChecksStores,      \* a third-level call names them in an extra vote; FALSE: it names none
-    OmitsReplicas,     \* a vote does not name replicas; FALSE: it names them as such
-    RechecksVote,      \* a call rolls back if it prepared in what it took for a replica; FALSE: it votes PREPARED
-    CheckReadsAll,     \* its own vote lets an instance acknowledge a store check only if it skipped no store; FALSE: always
-    TrustsReplica,     \* the rules that accept the empty listing of a replica: none, or any of "vote", "wait", "check", "watch"
-    WaitsForRecovery,  \* finding nothing is no evidence at first; FALSE: it acknowledges COMMIT at once
+    Naming,            \* "each" store in which the call prepared; or the "sum" of all stores, if the instance has several
+    AvoidsLookalikes,  \* a vote does not name a database that collides with another of its instance; FALSE: it does
+    ChecksStores,      \* a third-level call names its stores in extra votes; FALSE: it names none
+    ChecksRole,        \* a session is asked for its server's role after the prepare; FALSE: only before the work
+    TrustsReplica,     \* the rules that accept the empty listing of a replica: any of "vote", "name", "wait", "check", "watch"
+    WaitSuffices,
     BindsIncarnation   \* a copied log never aborts the original's transactions; FALSE: it takes them for retired
 
 VARIABLES
     has,               \* the stores of each instance, which never change
     sees,              \* those that lead to the primary at present
-    role,              \* what each instance last learned about each store
-    pending,           \* the stores in which the preparing instance has not seen its branch end
     level,
-    fingerprint,       \* the identities that the vote names, or None
+    pending,           \* the stores in which the preparing instance has not seen its branch end
     branch,            \* the state of the call's work in each store
-    voters,            \* instances that voted for a delivery of the call, and have not restarted
-    remembers,         \* instances that committed a branch, and have not restarted
+    hasVoted,          \* the preparing instance has voted, and has not restarted since
+    remembers,         \* the stores in which each instance has committed a branch since its start
     decision,
     unacknowledged     \* the votes whose COMMIT the initiator still sends
 
-call == <<level, fingerprint>>
-vars == <<has, sees, role, pending, call, branch, voters, remembers, decision, unacknowledged>>
+vars == <<has, sees, level, pending, branch, hasVoted, remembers, decision, unacknowledged>>
 
 \* The instance that takes the call. Instances are interchangeable.
 Preparer == CHOOSE i \in Instances : TRUE
 
-None == {<<"no", "fingerprint">>}
+\* A vote covers the branches that its command completes. A store check covers none.
+Vote(covers, names) == [covers |-> covers, names |-> names]
 
 TypeOK ==
     /\ has \in [Instances -> SUBSET Stores]
     /\ \A i \in Instances : sees[i] \subseteq has[i]
-    /\ role \in [Instances -> [Stores -> {"unidentified", "primary", "replica"}]]
-    /\ pending \subseteq Stores
     /\ level \in Levels
-    /\ fingerprint = None \/ fingerprint \subseteq Stores \X {"unidentified", "primary", "replica"}
-    /\ branch \in [Stores -> {"unused", "prepared", "committed", "rolledBack"}]
-    /\ voters \subseteq Instances
-    /\ remembers \subseteq Instances
-    /\ decision \in {"working", "none", "COMMIT", "ABORT", "collected"}
-    /\ unacknowledged \subseteq {"delivery", "check"}
-
-Observed(i, s) == IF s \in has[i] \ sees[i] THEN "replica" ELSE "primary"
-
-AtStartup(i) == [s \in Stores |-> IF ConnectsAtStartup \/ s \notin has[i] THEN Observed(i, s) ELSE "unidentified"]
+    /\ pending \subseteq Stores
+    /\ branch \in [Stores -> {"unused", "written", "prepared", "lost", "committed", "rolledBack"}]
+    /\ hasVoted \in BOOLEAN
+    /\ remembers \in [Instances -> SUBSET Stores]
+    /\ decision \in {"starting", "working", "none", "COMMIT", "ABORT", "collected"}
+    /\ unacknowledged \subseteq [covers : SUBSET Stores, names : SUBSET Stores]
 
 Init ==
     /\ has \in [Instances -> {stores \in SUBSET Stores : stores \ Replicas # {}}]
+    /\ OnlyAdds => \A i \in Instances : has[i] \subseteq has[Preparer]
     /\ sees = [i \in Instances |-> has[i] \ Replicas]
-    /\ role = [i \in Instances |-> AtStartup(i)]
-    /\ pending = {}
     /\ level \in Levels
-    /\ fingerprint = None
+    /\ pending = {}
     /\ branch = [s \in Stores |-> "unused"]
-    /\ voters = {}
-    /\ remembers = {}
-    /\ decision = "working"
+    /\ hasVoted = FALSE
+    /\ remembers = [i \in Instances |-> {}]
+    /\ decision = "starting"
     /\ unacknowledged = {}
 
 Used == {s \in Stores : branch[s] # "unused"}
@@ -97,60 +90,62 @@ Finish(stores, state) == branch' = [s \in Stores |-> IF s \in Prepared(stores) T
 -----------------------------------------------------------------------------------
 \* The databases (ReplicaRule)
 
-\* The data source reconnects to the standby, or that standby is promoted. The instance does not notice yet.
+\* The server behind the data source is demoted, or promoted. The instance does not notice yet.
 Switch(i, s) ==
     /\ s \in has[i] \cap FailingOver
     /\ sees' = [sees EXCEPT ![i] = IF s \in @ THEN @ \ {s} ELSE @ \cup {s}]
-    /\ UNCHANGED <<has, role, pending, call, branch, voters, remembers, decision, unacknowledged>>
+    /\ UNCHANGED <<has, level, pending, branch, hasVoted, remembers, decision, unacknowledged>>
 
-\* Every listing updates the role, and shows which branches have ended.
-List(i) ==
-    /\ role' = [role EXCEPT ![i] = [s \in Stores |-> Observed(i, s)]]
-    /\ pending' = IF i = Preparer THEN {s \in pending : s \notin sees[i] \/ branch'[s] = "prepared"} ELSE pending
-
-\* Only a primary prepares.
-Write(i, stores) == role' = [role EXCEPT ![i] = [s \in Stores |-> IF s \in stores THEN "primary" ELSE @[s]]]
-
-OtherTransaction(i) ==
-    /\ Write(i, sees[i] \cap FailingOver)
-    /\ UNCHANGED <<has, sees, pending, call, branch, voters, remembers, decision, unacknowledged>>
-
-Skipped(i) == has[i] \ sees[i]
+\* A listing shows which branches have ended.
+List(i, stores) ==
+    pending' = IF i = Preparer THEN {s \in pending : s \notin stores \cap sees[i] \/ branch'[s] = "prepared"} ELSE pending
 
 \* A listing from a replica fails, unless it is one of several stores and the instance does not wait for its branch there.
-CanList(i) == \A s \in Skipped(i) : Cardinality(has[i]) > 1 /\ ~(i = Preparer /\ s \in pending)
+CanList(i, stores) == \A s \in stores \ sees[i] : Cardinality(stores) > 1 /\ ~(i = Preparer /\ s \in pending)
 
 -----------------------------------------------------------------------------------
-\* The vote (RemoteBranches). The fingerprint is computed before the work, from roles that may be out of date.
+\* The vote (VoteNumbers)
 
-Names(i) == NamesStores /\ Cardinality(has[i]) > 1 /\ (level < 3 \/ ChecksStores)
+Alike(s, t) == s = t \/ {s, t} \subseteq Lookalikes
 
-TakenForReplicas(i) == {s \in has[i] : role[i][s] = "replica"}
+Own == has[Preparer]
 
-Fingerprint(i) ==
-    IF ~Names(i) THEN None
-    ELSE {<<s, role[i][s]>> : s \in IF OmitsReplicas THEN has[i] \ TakenForReplicas(i) ELSE has[i]}
+\* The tables include a single database in their number.
+Sharing == IF Own \cap Tables # {} /\ Cardinality((Own \ Tables) \ Replicas) = 1 THEN Own \ Replicas ELSE Own \cap Tables
 
-Vote ==
-    /\ decision = "working"
+NameOf(s) ==
+    IF Naming = "sum" THEN (IF Cardinality(Own) > 1 THEN Own ELSE {})
+    ELSE IF s \in Sharing THEN (IF Cardinality(Own) > 1 THEN Sharing ELSE {})
+    ELSE IF AvoidsLookalikes /\ \E t \in Own \ {s} : Alike(s, t) THEN {}
+    ELSE {s}
+
+Votes ==
+    LET names == {NameOf(s) : s \in Used} IN
+    IF level < 3 THEN {Vote({s \in Used : NameOf(s) = name}, name) : name \in names}
+    ELSE {Vote(Used, {})} \cup {Vote({}, name) : name \in IF ChecksStores THEN names \ {{}} ELSE {}}
+
+\* Only a primary accepts a write.
+Work ==
+    /\ decision = "starting"
     /\ \E used \in (SUBSET sees[Preparer]) \ {{}} :
-        LET stale == RechecksVote /\ Names(Preparer) /\ used \cap TakenForReplicas(Preparer) # {} IN
-        /\ branch' = [s \in Stores |-> IF s \notin used THEN "unused" ELSE IF stale THEN "rolledBack" ELSE "prepared"]
-        /\ decision' = IF stale THEN "ABORT" ELSE "none"
-        /\ Write(Preparer, used)
-        /\ pending' = IF stale THEN {} ELSE used
-    /\ fingerprint' = Fingerprint(Preparer)
-    /\ voters' = {Preparer}
-    /\ unacknowledged' = IF level = 3 /\ Names(Preparer) THEN {"delivery", "check"} ELSE {"delivery"}
-    /\ UNCHANGED <<has, sees, level, remembers>>
+        /\ Cardinality(used \cap Lookalikes) <= 1
+        /\ branch' = [s \in Stores |-> IF s \in used THEN "written" ELSE "unused"]
+    /\ decision' = "working"
+    /\ UNCHANGED <<has, sees, level, pending, hasVoted, remembers, unacknowledged>>
 
-\* The number of a store check does not identify the delivery, so that of a lost delivery can be the same.
-DuplicateVote(i) ==
-    /\ i # Preparer
-    /\ "check" \in unacknowledged
-    /\ Fingerprint(i) = fingerprint
-    /\ voters' = voters \cup {i}
-    /\ UNCHANGED <<has, sees, role, pending, call, branch, remembers, decision, unacknowledged>>
+\* A demoted MySQL server prepares a branch, which the new primary never receives.
+Prepare ==
+    /\ decision = "working"
+    /\ IF ChecksRole /\ Used \ sees[Preparer] # {}
+       THEN /\ branch' = [s \in Stores |-> IF s \in Used THEN "rolledBack" ELSE "unused"]
+            /\ decision' = "ABORT"
+            /\ UNCHANGED <<pending, hasVoted, unacknowledged>>
+       ELSE /\ branch' = [s \in Stores |-> IF s \notin Used THEN "unused" ELSE IF s \in sees[Preparer] THEN "prepared" ELSE "lost"]
+            /\ decision' = "none"
+            /\ pending' = Used
+            /\ hasVoted' = TRUE
+            /\ unacknowledged' = Votes
+    /\ UNCHANGED <<has, sees, level, remembers>>
 
 -----------------------------------------------------------------------------------
 \* The initiating service
@@ -158,110 +153,111 @@ DuplicateVote(i) ==
 Decide ==
     /\ decision = "none"
     /\ decision' = "COMMIT"
-    /\ UNCHANGED <<has, sees, role, pending, call, branch, voters, remembers, unacknowledged>>
+    /\ UNCHANGED <<has, sees, level, pending, branch, hasVoted, remembers, unacknowledged>>
 
 Collect ==
     /\ decision = "COMMIT"
     /\ unacknowledged = {}
     /\ decision' = "collected"
-    /\ UNCHANGED <<has, sees, role, pending, call, branch, voters, remembers, unacknowledged>>
+    /\ UNCHANGED <<has, sees, level, pending, branch, hasVoted, remembers, unacknowledged>>
 
 -----------------------------------------------------------------------------------
-\* The called service (BranchOrders and CommitEvidence)
+\* The called service (Stores, BranchOrders and CommitEvidence)
 
-HasNamedStores(i) == fingerprint \subseteq {<<s, Observed(i, s)>> : s \in has[i]}
+Recognizes(i, v) == v.names # {} /\ \A s \in v.names : \E t \in has[i] : Alike(s, t)
 
-TookTheCall(i) == i = Preparer /\ i \in voters
+\* A sum that an instance does not recognize leads to all its stores, and the name of an unknown database to none.
+Visited(i, v) ==
+    IF Recognizes(i, v) THEN {t \in has[i] : \E s \in v.names : Alike(s, t)}
+    ELSE IF Cardinality(v.names) = 1 THEN {} ELSE has[i]
 
-WaitedOut(i) == Prepared(Stores \ has[i]) = {} \/ ~WaitsForRecovery
+OnPrimaries(i, v) == Visited(i, v) \subseteq sees[i]
 
-HasEvidence(i) ==
-    IF level < 3 /\ fingerprint # None THEN HasNamedStores(i)
-    ELSE \/ Prepared(sees[i]) # {} \/ i \in remembers
-         \/ WaitedOut(i) /\ Skipped(i) = {}
+Completed(i, v) == v.covers \cap Visited(i, v) \cap sees[i]
 
-AcknowledgesDelivery(i) ==
-    \/ TookTheCall(i) /\ Used \subseteq sees[i] \* it commits its branches without a listing
-    \/ CanList(i) /\ (TookTheCall(i) \/ HasEvidence(i))
+TookTheCall(i) == i = Preparer /\ hasVoted
+
+\* The only table of an instance is not named, and its vote rests on the waiting period if the receiver lacks that table.
+WaitedOut(i, v) == (WaitSuffices \/ v.covers \subseteq Tables) => Prepared(Stores \ has[i]) = {}
+
+HasEvidence(i, v) ==
+    IF v.names # {} THEN Recognizes(i, v) /\ OnPrimaries(i, v)
+    ELSE \/ Prepared(Completed(i, v)) # {} \/ remembers[i] \cap v.covers # {}
+         \/ WaitedOut(i, v) /\ OnPrimaries(i, v)
+
+AcknowledgesWork(i, v) ==
+    \/ TookTheCall(i) /\ v.covers \subseteq sees[i] \* it commits its branches without a listing
+    \/ CanList(i, Visited(i, v)) /\ (TookTheCall(i) \/ HasEvidence(i, v))
     \/ "vote" \in TrustsReplica /\ TookTheCall(i)
-    \/ "wait" \in TrustsReplica /\ fingerprint = None /\ WaitedOut(i)
+    \/ "name" \in TrustsReplica /\ Recognizes(i, v)
+    \/ "wait" \in TrustsReplica /\ v.names = {} /\ WaitedOut(i, v)
 
-AcknowledgesCheck(i) ==
-    /\ Prepared(sees[i]) = {}
-    /\ \/ CanList(i) /\ (HasNamedStores(i) \/ (i \in voters /\ (Skipped(i) = {} \/ ~CheckReadsAll)))
-       \/ "check" \in TrustsReplica /\ i \in voters
-
-Acknowledge(vote, condition) == unacknowledged' = IF condition THEN unacknowledged \ {vote} ELSE unacknowledged
-
-Remember(i) == remembers' = IF Prepared(sees[i]) = {} THEN remembers ELSE remembers \cup {i}
+AcknowledgesCheck(i, v) ==
+    /\ Prepared(Visited(i, v) \cap sees[i]) = {}
+    /\ Recognizes(i, v)
+    /\ OnPrimaries(i, v) \/ "check" \in TrustsReplica
 
 \* The instance commits what it sees, whether or not it can acknowledge.
-Command(i) ==
+Command(i, v) ==
     /\ decision = "COMMIT"
-    /\ Finish(sees[i], "committed")
-    /\ Remember(i)
-    /\ List(i)
-    /\ Acknowledge("delivery", AcknowledgesDelivery(i))
-    /\ UNCHANGED <<has, sees, call, voters, decision>>
-
-\* The command for the extra vote completes no branch.
-Check(i) ==
-    /\ decision = "COMMIT"
-    /\ "check" \in unacknowledged
-    /\ UNCHANGED <<has, sees, call, branch, voters, remembers, decision>>
-    /\ List(i)
-    /\ Acknowledge("check", AcknowledgesCheck(i))
+    /\ v \in unacknowledged
+    /\ Finish(Completed(i, v), "committed")
+    /\ remembers' = [remembers EXCEPT ![i] = @ \cup Prepared(Completed(i, v))]
+    /\ List(i, Visited(i, v))
+    /\ LET acknowledges == IF v.covers = {} THEN AcknowledgesCheck(i, v) ELSE AcknowledgesWork(i, v)
+       IN unacknowledged' = IF acknowledges THEN unacknowledged \ {v} ELSE unacknowledged
+    /\ UNCHANGED <<has, sees, level, hasVoted, decision>>
 
 \* Recovery records ABORT unless decided. A collected COMMIT looks like no decision.
 Recover(i) ==
     /\ IF decision = "COMMIT"
-       THEN Finish(sees[i], "committed") /\ Remember(i)
+       THEN Finish(sees[i], "committed") /\ remembers' = [remembers EXCEPT ![i] = @ \cup Prepared(sees[i])]
        ELSE Finish(sees[i], "rolledBack") /\ UNCHANGED remembers
-    /\ List(i)
+    /\ List(i, has[i])
     /\ decision' = IF decision = "none" /\ Prepared(sees[i]) # {} THEN "ABORT" ELSE decision
-    /\ UNCHANGED <<has, sees, call, voters, unacknowledged>>
+    /\ UNCHANGED <<has, sees, level, hasVoted, unacknowledged>>
 
 Restart(i) ==
-    /\ voters' = voters \ {i}
-    /\ remembers' = remembers \ {i}
-    /\ role' = [role EXCEPT ![i] = AtStartup(i)]
+    /\ hasVoted' = (hasVoted /\ i # Preparer)
+    /\ remembers' = [remembers EXCEPT ![i] = {}]
     /\ pending' = IF i = Preparer THEN {} ELSE pending
-    /\ UNCHANGED <<has, sees, call, branch, decision, unacknowledged>>
+    /\ UNCHANGED <<has, sees, level, branch, decision, unacknowledged>>
 
 \* Bug: the copy's log has the same id and lacks the incarnation, so the copy's recovery rolls the branch back.
 CopyRecovers(s) ==
     /\ ~BindsIncarnation
     /\ Finish({s}, "rolledBack")
-    /\ UNCHANGED <<has, sees, role, pending, call, voters, remembers, decision, unacknowledged>>
+    /\ UNCHANGED <<has, sees, level, pending, hasVoted, remembers, decision, unacknowledged>>
 
 -----------------------------------------------------------------------------------
+AnyCommand(i) == \E v \in unacknowledged : Command(i, v)
+
 Next ==
-    \/ Vote
+    \/ Work
+    \/ Prepare
     \/ Decide
     \/ Collect
-    \/ \E i \in Instances :
-        \/ Command(i) \/ Check(i) \/ Recover(i) \/ Restart(i) \/ DuplicateVote(i) \/ OtherTransaction(i)
-        \/ \E s \in Stores : Switch(i, s)
+    \/ \E i \in Instances : AnyCommand(i) \/ Recover(i) \/ Restart(i) \/ \E s \in Stores : Switch(i, s)
     \/ \E s \in Stores : CopyRecovers(s)
 
 Spec ==
-    /\ Init /\ [][Next]_vars /\ WF_vars(Vote) /\ WF_vars(Collect)
-    /\ \A i \in Instances : WF_vars(Command(i)) /\ WF_vars(Check(i)) /\ WF_vars(Recover(i))
+    /\ Init /\ [][Next]_vars /\ WF_vars(Work) /\ WF_vars(Prepare) /\ WF_vars(Collect)
+    /\ \A i \in Instances : WF_vars(AnyCommand(i)) /\ WF_vars(Recover(i))
 
 Atomicity ==
     \A s \in Stores :
-        /\ branch[s] = "rolledBack" => decision \notin {"COMMIT", "collected"}
+        /\ branch[s] \in {"rolledBack", "lost"} => decision \notin {"COMMIT", "collected"}
         /\ branch[s] = "committed" => decision \in {"COMMIT", "collected"}
 
 \* BranchWatcher runs the callbacks of a call and releases its locks once recovery's listings succeed and lack its branches.
 WatcherSeesEnd ==
-    /\ TookTheCall(Preparer)
+    /\ hasVoted
     /\ Prepared(sees[Preparer]) = {}
-    /\ \A s \in Used \cap Skipped(Preparer) : s \notin pending \/ "watch" \in TrustsReplica
+    /\ \A s \in Used \ sees[Preparer] : s \notin pending \/ "watch" \in TrustsReplica
 
 CallbacksFollowBranches == WatcherSeesEnd => Prepared(Stores) = {}
 
-FailoversEnd == <>[](\A i \in Instances : Skipped(i) \subseteq Replicas)
+FailoversEnd == <>[](\A i \in Instances : has[i] \ sees[i] \subseteq Replicas)
 
 Completes == FailoversEnd => <>[](Prepared(Stores) = {} /\ decision \in {"ABORT", "collected"})
 ===================================================================================

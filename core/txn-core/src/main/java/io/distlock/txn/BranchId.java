@@ -18,7 +18,8 @@ public record BranchId(TransactionId transaction, String branch, String particip
 
     private static final int BRANCH_LENGTH_MAX = 32;
     private static final int PARTICIPANT_LENGTH_MAX = 64;
-    private static final Pattern STORES = Pattern.compile("[.]0[.][0-9]+(?=[.][0-9]+$)");
+    private static final Pattern STORES =
+            Pattern.compile("^([0-9]+[.][0-9]+(?:[.][0-9]+[.][0-9]+)*)[.]0[0-9]*[.][0-9]+(?=[.][0-9]+$)");
 
     public BranchId {
         if (!isBranch(branch)) {
@@ -45,11 +46,11 @@ public record BranchId(TransactionId transaction, String branch, String particip
     }
 
     /**
-     * Returns the parts of the branch's number, from the outermost. An inner part {@code 0} and the one that follows it identify stores,
-     * and are omitted.
+     * Returns the parts of the branch's number, from the outermost. The two parts that name the store of a branch, of which the first
+     * starts with {@code 0}, are omitted.
      */
     public List<String> levels() {
-        return List.of(STORES.matcher(branch).replaceFirst("").split("[.]", -1));
+        return List.of(STORES.matcher(branch).replaceFirst("$1").split("[.]", -1));
     }
 
     /** Whether this branch has higher {@link #levels} than another one of its transaction: {@code 10} is after {@code 9.2}, which is after {@code 9}. */

@@ -46,10 +46,10 @@ class ModelTests {
             arguments("RemoteBranches_Progress", 2_000),
             arguments("ServiceLog_OneTransaction", 2_800),
             arguments("ServiceLog_Progress", 5_000),
-            arguments("Deployment_Failover", 17_000),
-            arguments("Deployment_OneCall", 9_000),
-            arguments("Deployment_PermanentReplica", 1_300),
-            arguments("Deployment_LateConnection", 74_000));
+            arguments("Deployment_Failover", 5_000),
+            arguments("Deployment_OneCall", 14_000),
+            arguments("Deployment_PermanentReplica", 1_700),
+            arguments("Deployment_AddedLookalike", 200));
 
     /** Configurations with one rule switched off, and the invariant that must be seen to break. */
     private static final List<Arguments> ALL_BROKEN = List.of(
@@ -85,23 +85,21 @@ class ModelTests {
             arguments("ServiceLog_UndecidedMeansAbort", "Atomicity"),
             arguments("ServiceLog_UnboundResponse", "ReportIsTrue"),
             arguments("ServiceLog_NoRecheck", "NoFalseHeuristic"),
+            arguments("Deployment_WrongDatabase", "Atomicity"),
+            arguments("Deployment_SumCollides", "Atomicity"),
+            arguments("Deployment_NamedLookalike", "Atomicity"),
+            arguments("Deployment_DemotedPrimary", "Atomicity"),
+            arguments("Deployment_NoStoreCheck", "Atomicity"),
             arguments("Deployment_VoterTrustsReplica", "Atomicity"),
+            arguments("Deployment_NameTrustsReplica", "Atomicity"),
             arguments("Deployment_WaitTrustsReplica", "Atomicity"),
             arguments("Deployment_CheckTrustsReplica", "Atomicity"),
             arguments("Deployment_WatcherTrustsReplica", "CallbacksFollowBranches"),
-            arguments("Deployment_StaleVote", "Atomicity"),
-            arguments("Deployment_DuplicateAcknowledgesCheck", "Atomicity"),
-            arguments("Deployment_NoStoreCheck", "Atomicity"),
-            arguments("Deployment_UnnamedStores", "Atomicity"),
-            arguments("Deployment_AbsenceAcknowledges", "Atomicity"),
             arguments("Deployment_CopyRecovers", "Atomicity"));
 
     /** Configurations that break only by never getting on. */
-    private static final List<Arguments> ALL_BLOCKED = List.of(
-            arguments("JdbcLog_FrozenInitiator"),
-            arguments("Deployment_NamedReplica"),
-            arguments("Deployment_UnidentifiedStore"),
-            arguments("Deployment_ThirdLevelWithReplica"));
+    private static final List<Arguments> ALL_BLOCKED =
+            List.of(arguments("JdbcLog_FrozenInitiator"), arguments("Deployment_ThirdLevelWithReplica"));
 
     static final List<Arguments> PROTOCOL = inThisBuild(ALL_OF_PROTOCOL);
     static final List<Arguments> BROKEN = inThisBuild(ALL_BROKEN);

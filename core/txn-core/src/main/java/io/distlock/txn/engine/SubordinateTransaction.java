@@ -11,8 +11,10 @@ import io.distlock.txn.spi.Vote;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,9 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +42,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private static final int NUMBER_LENGTH_MAX = 32;
 
     private final BranchId branch;
-    private final BranchId listed;
-    private final Optional<BranchId> storeCheck;
+    private final UnaryOperator<String> storeNumbers;
     private final TransactionOptions options;
     private volatile Supplier<String> name;
     private final BranchCalls calls;
@@ -49,6 +53,8 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final TransactionDetails details = new TransactionDetails();
 
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
+    private final Map<BranchId, BranchId> names =
+            new HashMap<>(); // of each branch in this service, the vote that names its store
     private final Set<BranchId> unanswered = new HashSet<>(); // calls to services that have not returned a vote
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
     private final BranchCounter numbers = new BranchCounter();
@@ -83,21 +89,23 @@ public final class SubordinateTransaction implements AdoptingTransaction {
      */
     public SubordinateTransaction(
             BranchId branch, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
-        this(branch, branch.branch(), options, calls, nanoTime);
+        this(branch, participant -> branch.branch(), options, calls, nanoTime);
     }
 
     /**
-     * Begins the work for a call whose vote names the stores of this instance.
+     * Begins the work for a call whose vote names the stores in which it prepares.
      *
-     * @param withStores the number of {@link #listedBranch()}, which is that of {@code branch} or one below it, or the number of a
-     *     {@link StoreCheck}
+     * @param storeNumbers returns the number that names the store of a participant: that of {@code branch}, one below it that becomes the
+     *     parent of the participant's branches, or that of a {@link StoreCheck}
      */
     public SubordinateTransaction(
-            BranchId branch, String withStores, TransactionOptions options, BranchCalls calls, LongSupplier nanoTime) {
+            BranchId branch,
+            UnaryOperator<String> storeNumbers,
+            TransactionOptions options,
+            BranchCalls calls,
+            LongSupplier nanoTime) {
         this.branch = branch;
-        BranchId named = new BranchId(branch.transaction(), withStores, branch.participant());
-        this.storeCheck = Optional.of(named).filter(StoreCheck::is);
-        this.listed = storeCheck.isPresent() ? branch : named;
+        this.storeNumbers = storeNumbers;
         this.options = options;
         this.name = options::name;
         this.calls = calls;
@@ -110,14 +118,15 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return branch;
     }
 
-    /** The parent of the branches in this service, which COMMIT lists and phase two addresses. */
-    public BranchId listedBranch() {
-        return listed;
+    /** The numbers that a yes vote can have for the work in this service, and that phase two addresses. */
+    public synchronized Set<String> votedNumbers() {
+        return names.values().stream()
+                .flatMap(name -> Stream.of(parentFor(name).branch(), name.branch()))
+                .collect(Collectors.toSet());
     }
 
-    /** The {@link StoreCheck} that accompanies a prepared vote, if the listed branch has no room to name the stores. */
-    public Optional<BranchId> storeCheck() {
-        return storeCheck;
+    private BranchId parentFor(BranchId name) {
+        return StoreCheck.is(name) ? branch : name;
     }
 
     @Override
@@ -150,7 +159,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     @Override
     public synchronized BranchId enlist(String participant) {
-        return enlistBelow(listed, participant, numbers::next);
+        BranchId name = new BranchId(id(), storeNumbers.apply(participant), branch.participant());
+        BranchId enlisted = enlistBelow(parentFor(name), participant, numbers::next);
+        names.put(enlisted, name);
+        return enlisted;
     }
 
     private BranchId enlistBelow(BranchId parent, String participant, IntSupplier number) {
@@ -210,10 +222,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         return in(Progress.OPEN).size() + in(Progress.PREPARED).size();
     }
 
-    /** The branches that this call opened and that have not ended. After a yes vote, they are prepared and in this service. */
+    /** The branches of this call in this service that have not ended. After a yes vote, they are prepared. */
     public synchronized List<BranchId> ownBranches() {
         return branches.keySet().stream()
-                .filter(of -> of.isOpenedBy(listed) && progress(of) != Progress.ENDED)
+                .filter(of -> names.containsKey(of) && progress(of) != Progress.ENDED)
                 .toList();
     }
 
@@ -394,19 +406,14 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     private List<VotedBranch> votes() {
+        Set<BranchId> prepared = new LinkedHashSet<>();
+        for (BranchId of : in(Progress.PREPARED)) {
+            BranchId name = names.get(of);
+            prepared.addAll(name == null ? List.of(of) : List.of(parentFor(name), name));
+        }
         List<VotedBranch> votes = new ArrayList<>();
-        List<BranchId> prepared = in(Progress.PREPARED);
-        boolean own = prepared.stream().anyMatch(of -> of.isOpenedBy(listed));
-        if (!own || !listed.equals(branch)) {
-            votes.add(new VotedBranch(branch, Vote.READ_ONLY));
-        }
-        if (own) {
-            votes.add(new VotedBranch(listed, Vote.PREPARED));
-            storeCheck.ifPresent(check -> votes.add(new VotedBranch(check, Vote.PREPARED)));
-        }
-        prepared.stream()
-                .filter(of -> !of.isOpenedBy(listed))
-                .forEach(of -> votes.add(new VotedBranch(of, Vote.PREPARED)));
+        votes.add(new VotedBranch(branch, prepared.remove(branch) ? Vote.PREPARED : Vote.READ_ONLY));
+        prepared.forEach(of -> votes.add(new VotedBranch(of, Vote.PREPARED)));
         List<BranchId> surplus =
                 StoreCheck.surplusOf(votes.stream().map(VotedBranch::branch).toList());
         votes.removeIf(vote -> surplus.contains(vote.branch()));

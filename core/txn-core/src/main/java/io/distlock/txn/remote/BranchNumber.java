@@ -5,8 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The number of a branch within its transaction, level by level: {@code 2.0471193.1}. An instance with several stores inserts {@code 0} and
- * their fingerprint below the delivery: {@code 2.0471193.0.5530918.1}. To a caller of any release, that is a delivery of a further call.
+ * The number of a branch within its transaction, level by level: {@code 2.0471193.1}. An instance names its stores in two parts below the
+ * delivery, which a caller of any release takes for the delivery of a further call. The first of them starts with {@code 0}, as no call does:
+ *
+ * <ul>
+ *   <li>{@code 2.0471193.0830417.5530918.1} is in the one store whose fingerprint is {@code 8304175530918}.
+ *   <li>{@code 2.0471193.0.5530918.1} is in one of the stores whose hashes have the sum {@code 5530918}.
+ * </ul>
  */
 final class BranchNumber {
 
@@ -21,14 +26,30 @@ final class BranchNumber {
     private static final int FINGERPRINT_DIGITS_MIN = 5;
 
     private static final String STORES = ".0.";
-    private static final Pattern WITH_STORES = Pattern.compile("(?<delivery>.+)[.]0[.](?<stores>[0-9]{1,7})");
+    private static final Pattern WITH_STORES = Pattern.compile(".+[.]0[.](?<stores>[0-9]{1,7})");
+
+    /** A delivery has an even number of parts. Without that condition, its own leading zero could pass for the mark. */
+    private static final Pattern WITH_ONE_STORE =
+            Pattern.compile("[0-9]+[.][0-9]+(?:[.][0-9]+[.][0-9]+)*[.]0(?<first>[0-9]+)[.](?<rest>[0-9]+)");
+
+    private static final int FIRST_DIGITS_MAX = 6;
+
+    /** A part that is only {@code 0} would mark a sum. */
+    private static final int REST_DIGITS_MIN = 2;
 
     private BranchNumber() {}
 
     /** Appends as many digits of the fingerprint as leave room for branches. A third-level delivery has no room, and is returned unchanged. */
-    static String withStores(String delivery, String fingerprint) {
+    static String withStores(String delivery, Fingerprint fingerprint) {
         int room = roomForStores(delivery.length());
-        return room < 1 ? delivery : delivery + STORES + fingerprint.substring(0, Math.min(room, fingerprint.length()));
+        if (room < (fingerprint.isSum() ? 1 : FINGERPRINT_DIGITS_MIN)) {
+            return delivery;
+        }
+        String digits = fingerprint
+                .digits()
+                .substring(0, Math.min(room, fingerprint.digits().length()));
+        int first = fingerprint.isSum() ? 0 : Math.min(FIRST_DIGITS_MAX, digits.length() - REST_DIGITS_MIN);
+        return delivery + ".0" + digits.substring(0, first) + "." + digits.substring(first);
     }
 
     /** Whether the deliveries of a call have too little room for a fingerprint. */
@@ -37,8 +58,8 @@ final class BranchNumber {
     }
 
     /** Returns the number of a {@link io.distlock.txn.engine.StoreCheck}, which has no branches below it. */
-    static String storeCheck(String call, String fingerprint) {
-        return call + STORES + fingerprint;
+    static String storeCheck(String call, Fingerprint sum) {
+        return call + STORES + sum.digits();
     }
 
     private static int roomForStores(int deliveryLength) {
@@ -46,15 +67,20 @@ final class BranchNumber {
     }
 
     /** Returns the digits that {@link #withStores} or {@link #storeCheck} appended. */
-    static Optional<String> storesIn(String number) {
-        Matcher parts = WITH_STORES.matcher(number);
-        return parts.matches() ? Optional.of(parts.group("stores")) : Optional.empty();
+    static Optional<Fingerprint> storesIn(String number) {
+        Matcher sum = WITH_STORES.matcher(number);
+        if (sum.matches()) {
+            return Optional.of(new Fingerprint(sum.group("stores"), true));
+        }
+        Matcher one = WITH_ONE_STORE.matcher(number);
+        return one.matches()
+                ? Optional.of(new Fingerprint(one.group("first") + one.group("rest"), false))
+                : Optional.empty();
     }
 
     /** Removes what {@link #withStores} appended. */
     static String withoutStores(String number) {
-        Matcher parts = WITH_STORES.matcher(number);
-        return parts.matches() ? parts.group("delivery") : number;
+        return storesIn(number).isPresent() ? parent(parent(number)) : number;
     }
 
     /** Whether there is room for a delivery of a call, and branches below it. */

@@ -71,7 +71,11 @@ final class BranchOrders {
         }
         List<BranchId> preparedHere = incomingCalls.takeForCommit(command.transaction(), command.branch());
         if (!preparedHere.isEmpty()) { // recovery rolls back other deliveries in its next pass
-            return all(preparedHere, this::commit).thenApply(ends -> outcome(ends, List.of()));
+            return all(preparedHere, this::commit)
+                    .thenApply(ends -> outcome(ends, List.of()))
+                    .thenApply(outcome -> outcome == BranchOutcome.COMMITTED
+                            ? acknowledge(command, true, Stores.of(calls))
+                            : outcome);
         }
         String delivery = BranchNumber.withoutStores(command.branch());
         return below(command, BranchNumber.parent(delivery), branches -> {
@@ -92,17 +96,20 @@ final class BranchOrders {
                     hidden.removeAll(first.found().branches());
                     return all(hidden, this::commit);
                 })
-                .thenApply(second -> merge(List.of(first, second)));
+                .thenApply(second -> merge(List.of(first, second), first.stores()));
     }
 
     private BranchOutcome afterCommit(BranchCommand command, Visit<HeuristicOutcome> done) {
         List<BranchStatus> unknown = ofUnknownParticipants(command, done.found());
         boolean found = !done.results().isEmpty() || !unknown.isEmpty();
-        if (!found && done.found().remembersEnded()) {
+        Stores visited = visited(done);
+        if (!found
+                && done.found().remembersEnded()
+                && visited.absenceOf(command.branch()) != Stores.Absence.IS_OF_OTHER_STORES) {
             return BranchOutcome.UNKNOWN;
         }
         BranchOutcome visible = found ? outcome(done.results(), unknown) : BranchOutcome.COMMITTED;
-        return visible == BranchOutcome.COMMITTED ? acknowledge(command, found, done) : visible;
+        return visible == BranchOutcome.COMMITTED ? acknowledge(command, found, visited) : visible;
     }
 
     /** A store check does not identify the delivery that commits. It therefore only waits for that delivery's command, or for recovery. */
@@ -115,16 +122,28 @@ final class BranchOrders {
             }
             // This instance may have voted for another delivery than the one that is prepared behind the replica.
             return done.replicas().isEmpty()
-                    ? acknowledge(command, false, done)
-                    : evidence.outcome(command, false, done.replicas());
+                    ? acknowledge(command, false, visited(done))
+                    : evidence.outcome(command, false, visited(done));
         });
     }
 
-    /** Returns the response to a COMMIT for which nothing is left to do in the stores of this instance. */
-    private BranchOutcome acknowledge(BranchCommand command, boolean found, Visit<?> done) {
-        return incomingCalls.hasVoted(command.transaction(), command.branch())
+    /**
+     * Returns the response to a COMMIT for which nothing is left to do in the visited stores. The instance that voted has the stores of a sum,
+     * even if the keys of its routing have changed since. A data source, however, can have moved to another database.
+     */
+    private BranchOutcome acknowledge(BranchCommand command, boolean found, Stores visited) {
+        boolean hasVoted = incomingCalls.hasVoted(command.transaction(), command.branch());
+        return hasVoted
+                        && BranchNumber.storesIn(command.branch())
+                                .map(Fingerprint::isSum)
+                                .orElse(true)
                 ? BranchOutcome.COMMITTED
-                : evidence.outcome(command, found, done.replicas());
+                : evidence.outcome(command, found || hasVoted, visited);
+    }
+
+    /** Returns the stores of a visit with their present identities, because reading a store can identify it. */
+    private Stores visited(Visit<?> done) {
+        return Stores.of(calls, done.replicas()).among(done.stores());
     }
 
     private CompletionStage<HeuristicOutcome> commit(BranchId branch) {
@@ -155,9 +174,7 @@ final class BranchOrders {
     private BranchOutcome afterRollback(BranchCommand command, Visit<HeuristicOutcome> done) {
         BranchOutcome visible = outcome(done.results(), ofUnknownParticipants(command, done.found()));
         boolean seesAllStores = incomingCalls.hasVoted(command.transaction(), command.branch())
-                || BranchNumber.storesIn(command.branch())
-                        .map(fingerprint -> Stores.of(calls, done.replicas()).include(fingerprint))
-                        .orElse(true);
+                || visited(done).absenceOf(command.branch()) != Stores.Absence.IS_OF_OTHER_STORES;
         return visible == BranchOutcome.ROLLED_BACK && !seesAllStores ? BranchOutcome.UNFINISHED : visible;
     }
 
@@ -223,41 +240,44 @@ final class BranchOrders {
      * What a command has found and done.
      *
      * @param found its {@code others} are the branches that no participant of this instance can end
+     * @param stores those that the command names, as they were before it
      * @param replicas by participant, the identities of the stores that led to a replica and were therefore not read
      */
-    private record Visit<R>(BranchesBelow found, List<R> results, Map<String, String> replicas) {}
+    private record Visit<R>(BranchesBelow found, List<R> results, Stores stores, Map<String, String> replicas) {}
 
     /**
-     * Reads each store once, and acts on its branches without waiting for the other stores. Reading the TCC table needs a pooled connection,
+     * Reads each store that the command names once, and acts on its branches without waiting for the other stores. Reading the TCC table needs a pooled connection,
      * and all of these may be waiting for the rows of an XA branch that this command ends. The response must not wait for such a store
      * either: it would occupy a thread that the sender needs for the next command. The read then fails, and the sender retries.
      */
     private <R> CompletionStage<Visit<R>> below(
             BranchCommand command, String branch, Function<List<BranchId>, CompletionStage<List<R>>> action) {
-        Map<Object, List<String>> byStore = calls.participants().stream()
-                .collect(Collectors.groupingBy(calls::branchStore, LinkedHashMap::new, Collectors.toList()));
-        Function<String, CompletionStage<BranchesBelow>> read = Stores.of(calls).areSeveral()
+        Stores stores = Stores.of(calls);
+        Stores named = stores.toVisit(command.branch());
+        Function<String, CompletionStage<BranchesBelow>> read = stores.areSeveral()
                 ? participant -> calls.belowUnlessSlow(participant, command.transaction(), branch)
                 : participant -> calls.below(participant, command.transaction(), branch);
-        return all(List.copyOf(byStore.values()), group -> read.apply(group.get(0))
+        return all(named.all(), store -> read.apply(store.participants().get(0))
                         .<CompletionStage<Visit<R>>>handle((stored, failure) -> {
                             if (failure != null) {
-                                return skipReplica(group.get(0), failure);
+                                return skipReplica(store, named, failure);
                             }
-                            BranchesBelow found = withBranchesOf(group, stored);
+                            BranchesBelow found = withBranchesOf(store.participants(), stored);
                             return action.apply(found.branches())
-                                    .thenApply(results -> new Visit<>(found, results, Map.of()));
+                                    .thenApply(results -> new Visit<>(found, results, named, Map.of()));
                         })
                         .thenCompose(visit -> visit))
-                .thenApply(BranchOrders::merge);
+                .thenApply(visits -> merge(visits, named));
     }
 
     /** One of several stores can be meant for a replica. {@link CommitEvidence} compares that with the vote. */
-    private <R> CompletionStage<Visit<R>> skipReplica(String participant, Throwable failure) {
-        return cause(failure) instanceof ReplicaException replica
-                        && Stores.of(calls).areSeveral()
+    private static <R> CompletionStage<Visit<R>> skipReplica(Store store, Stores named, Throwable failure) {
+        return cause(failure) instanceof ReplicaException replica && named.areSeveral()
                 ? CompletableFuture.completedFuture(new Visit<>(
-                        new BranchesBelow(List.of(), false), List.of(), Map.of(participant, replica.storeIdentity())))
+                        new BranchesBelow(List.of(), false),
+                        List.of(),
+                        named,
+                        Map.of(store.participants().get(0), replica.storeIdentity())))
                 : CompletableFuture.failedFuture(failure);
     }
 
@@ -269,7 +289,7 @@ final class BranchOrders {
         return new BranchesBelow(known, stored.remembersEnded(), stored.others());
     }
 
-    private static <R> Visit<R> merge(List<Visit<R>> visits) {
+    private static <R> Visit<R> merge(List<Visit<R>> visits, Stores stores) {
         List<BranchId> known = new ArrayList<>();
         Map<BranchId, BranchStatus> unknown = new LinkedHashMap<>();
         List<R> results = new ArrayList<>();
@@ -284,7 +304,7 @@ final class BranchOrders {
         Set<String> numbers = known.stream().map(BranchId::branch).collect(Collectors.toSet());
         unknown.keySet().removeIf(branch -> numbers.contains(branch.branch()));
         boolean remembersEnded = visits.stream().allMatch(visit -> visit.found().remembersEnded());
-        return new Visit<>(new BranchesBelow(known, remembersEnded, unknown), results, replicas);
+        return new Visit<>(new BranchesBelow(known, remembersEnded, unknown), results, stores, replicas);
     }
 
     /**

@@ -33,10 +33,10 @@ record CallContext(
         return COUNTS_PREPARED + nonce.substring(COUNTS_PREPARED.length());
     }
 
-    /** Whether the caller has room for the vote that a fingerprint of the called service's stores adds. */
-    boolean hasRoomForStores() {
+    /** Whether the caller has room for the votes that name the called service's stores. An earlier caller gets them only for several stores. */
+    boolean hasRoomForStores(boolean areSeveral) {
         return nonce.startsWith(COUNTS_PREPARED)
-                || Integer.parseInt(branch.substring(branch.lastIndexOf('.') + 1)) <= EARLY_CALL_MAX;
+                || (areSeveral && Integer.parseInt(branch.substring(branch.lastIndexOf('.') + 1)) <= EARLY_CALL_MAX);
     }
 
     static String markedAsAcceptingStoreCheck(String nonce) {

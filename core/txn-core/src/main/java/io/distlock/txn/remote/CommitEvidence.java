@@ -1,11 +1,11 @@
 package io.distlock.txn.remote;
 
 import io.distlock.txn.engine.BranchCalls;
+import io.distlock.txn.engine.WarningLimit;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CommitEvidence {
 
-    /** Several recovery passes with the default settings, in which an instance that sees the branch reads the decision. */
+    /** For a vote that cannot name its store: several recovery passes with the default settings, in which an instance that sees the branch reads the decision. */
     static final Duration RECOVERY_WAIT = Duration.ofSeconds(20);
 
     /** After this, the initiator records a hazard: it keeps the decision, stops retrying and alerts an operator. */
@@ -32,46 +32,59 @@ final class CommitEvidence {
 
     private final BranchCalls calls;
     private final LongSupplier nanoTime;
+    private final WarningLimit warnings;
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
     private final Set<String> found = new LinkedHashSet<>();
 
     CommitEvidence(BranchCalls calls, LongSupplier nanoTime) {
         this.calls = calls;
         this.nanoTime = nanoTime;
+        this.warnings = new WarningLimit(nanoTime);
     }
 
     /**
-     * Returns the response to a COMMIT after which none of the delivery's branches is prepared in this instance's stores.
+     * Returns the response to a COMMIT after which none of its branches is prepared in the stores that it has visited.
      *
      * @param foundNow whether any of them was found there
-     * @param replicas by participant, the identities of the stores that led to a replica
+     * @param visited with the identities that they had then
      */
-    BranchOutcome outcome(BranchCommand commit, boolean foundNow, Map<String, String> replicas) {
-        Optional<String> fingerprint = BranchNumber.storesIn(commit.branch());
-        if (fingerprint.isPresent()) {
-            Stores stores = Stores.of(calls, replicas);
-            return stores.include(fingerprint.get()) ? BranchOutcome.COMMITTED : withoutItsStores(commit, stores);
-        }
-        // The delivery has one store, or a store check names its stores.
-        if (wasFound(commit, foundNow)) {
-            return BranchOutcome.COMMITTED;
-        }
-        if (!replicas.isEmpty()) { // no instance may be able to recover the branch, however long this one waits
-            return withoutItsStores(commit, Stores.of(calls, replicas));
-        }
-        return waitFor(commit).hasLasted(RECOVERY_WAIT) ? BranchOutcome.COMMITTED : BranchOutcome.UNFINISHED;
+    BranchOutcome outcome(BranchCommand commit, boolean foundNow, Stores visited) {
+        return switch (visited.absenceOf(commit.branch())) {
+            case PROVES_END -> BranchOutcome.COMMITTED;
+            case PROVES_NOTHING ->
+                wasFound(commit, foundNow) ? BranchOutcome.COMMITTED : withoutEvidence(commit, visited);
+            case IS_OF_OTHER_STORES -> withoutItsStores(commit);
+        };
     }
 
-    private BranchOutcome withoutItsStores(BranchCommand commit, Stores stores) {
+    private BranchOutcome withoutEvidence(BranchCommand commit, Stores visited) {
+        // No instance may be able to recover a branch behind a replica, however long this one waits.
+        if (visited.all().stream().anyMatch(Store::isReplica)) {
+            return withoutItsStores(commit);
+        }
+        if (!waitFor(commit).hasLasted(RECOVERY_WAIT)) {
+            return BranchOutcome.UNFINISHED;
+        }
+        warnings.warn(
+                log,
+                commit.audience(),
+                ("Acknowledging the commit of branch %s/%s without evidence: it is not prepared in %s, and its vote does not identify its"
+                                + " database. Another instance has normally committed it. If this service was moved to another database,"
+                                + " check the former one for prepared branches, which would roll back")
+                        .formatted(commit.transaction(), commit.branch(), visited));
+        return BranchOutcome.COMMITTED;
+    }
+
+    private BranchOutcome withoutItsStores(BranchCommand commit) {
         Waiting wait = waitFor(commit);
         if (wait.hasLasted(RECOVERY_WAIT) && wait.reported.compareAndSet(false, true)) {
             log.warn(
-                    "Cannot confirm the commit of branch {}/{}: the instance that prepared it had a data source or participant that this"
+                    "Cannot confirm the commit of branch {}/{}: it was prepared in a database or by a participant that this"
                             + " instance lacks (it has {}). Start an instance with the former configuration, or connect this one to the"
                             + " primary. Until then, the initiator keeps the decision",
                     commit.transaction(),
                     commit.branch(),
-                    stores);
+                    Stores.of(calls));
         }
         return wait.hasLasted(HAZARD_AFTER) ? BranchOutcome.HAZARD : BranchOutcome.UNFINISHED;
     }

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,21 +29,16 @@ final class IncomingCalls {
     /**
      * A delivery that has voted.
      *
-     * @param listed the number by which the decision lists it
-     * @param storeCheck the number of its store check, if it has one
+     * @param numbers those of its votes for work in this service
      * @param deadlineNanos by when its transaction had to be decided
-     * @param prepared its branches in this service; empty once they are taken
+     * @param prepared its branches in this service; without those that are taken
      * @param chosen whether COMMIT has arrived for it, which excludes the other deliveries of its call
      */
     private record Voted(
-            String listed, Optional<String> storeCheck, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
-
-        String delivery() {
-            return BranchNumber.withoutStores(listed);
-        }
+            String delivery, Set<String> numbers, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
 
         boolean excludes(BranchId branch) {
-            return chosen && branch.isBelow(BranchNumber.parent(delivery())) && !branch.isBelow(delivery());
+            return chosen && branch.isBelow(BranchNumber.parent(delivery)) && !branch.isBelow(delivery);
         }
     }
 
@@ -76,22 +70,28 @@ final class IncomingCalls {
     /** The work has ended with a vote. If there are too many the eldest are forgotten, whose branches then wait longer for their decision. */
     synchronized void end(SubordinateTransaction work, long deadlineNanos, List<BranchId> prepared) {
         end(work);
-        Optional<String> storeCheck = work.storeCheck().map(BranchId::branch);
+
         voted.computeIfAbsent(work.id(), id -> new ArrayList<>(1))
-                .add(new Voted(work.listedBranch().branch(), storeCheck, deadlineNanos, prepared, false));
+                .add(new Voted(work.branch().branch(), work.votedNumbers(), deadlineNanos, prepared, false));
         while (voted.size() > votedMax) {
             voted.remove(voted.keySet().iterator().next());
         }
     }
 
-    /** Returns the branches that this instance prepared for a delivery that commits. Empty the second time, so that a retry asks the participants. */
+    /** Returns the branches that this instance prepared below a number that commits. Empty the second time, so that a retry asks the participants. */
     synchronized List<BranchId> takeForCommit(TransactionId transaction, String listed) {
         List<Voted> deliveries = voted.getOrDefault(transaction, List.of());
         for (int i = 0; i < deliveries.size(); i++) {
             Voted one = deliveries.get(i);
-            if (one.listed().equals(listed)) {
-                deliveries.set(i, new Voted(listed, one.storeCheck(), one.deadlineNanos(), List.of(), true));
-                return one.prepared();
+            if (one.numbers().contains(listed)) {
+                List<BranchId> taken = one.prepared().stream()
+                        .filter(branch -> BranchNumber.isDirectlyBelow(branch.branch(), listed))
+                        .toList();
+                List<BranchId> left = one.prepared().stream()
+                        .filter(branch -> !taken.contains(branch))
+                        .toList();
+                deliveries.set(i, new Voted(one.delivery(), one.numbers(), one.deadlineNanos(), left, true));
+                return taken;
             }
         }
         return List.of();
@@ -108,7 +108,7 @@ final class IncomingCalls {
     /** Whether this instance took the call, and therefore sees all its stores. */
     synchronized boolean hasVoted(TransactionId transaction, String listed) {
         return voted.getOrDefault(transaction, List.of()).stream()
-                .anyMatch(one -> one.listed().equals(listed) || one.storeCheck().equals(Optional.of(listed)));
+                .anyMatch(one -> one.numbers().contains(listed));
     }
 
     /** Whether a branch belongs to a delivery whose deadline has passed, or whose call has committed with another delivery. */
@@ -138,7 +138,7 @@ final class IncomingCalls {
 
     private List<SubordinateTransaction> of(TransactionId transaction, String branch) {
         return working.getOrDefault(transaction, List.of()).stream()
-                .filter(work -> isAtOrBelow(work.listedBranch(), branch))
+                .filter(work -> isAtOrBelow(work.branch(), BranchNumber.withoutStores(branch)))
                 .toList();
     }
 

@@ -21,7 +21,7 @@ public final class RemoteBranch {
     private final CallContext context;
     private final RemoteKeys keys;
     private final IncomingCalls incomingCalls;
-    private final VoteCheck voteCheck;
+
     private final LongSupplier nanoTime;
 
     RemoteBranch(
@@ -29,13 +29,12 @@ public final class RemoteBranch {
             CallContext context,
             RemoteKeys keys,
             IncomingCalls incomingCalls,
-            VoteCheck voteCheck,
             LongSupplier nanoTime) {
         this.transaction = transaction;
         this.context = context;
         this.keys = keys;
         this.incomingCalls = incomingCalls;
-        this.voteCheck = voteCheck;
+
         this.nanoTime = nanoTime;
     }
 
@@ -119,20 +118,17 @@ public final class RemoteBranch {
     public CompletionStage<String> finish() {
         String name = transaction.options().name();
         transaction.rename(() -> name); // the server recycles the request that knows the handler
-        return transaction
-                .finish()
-                .thenCompose(votes -> voteCheck.confirm(transaction, votes))
-                .thenApply(votes -> {
-                    if (VotedBranch.areReadOnly(votes)) {
-                        // No command follows, and a transaction can make any number of these calls.
-                        incomingCalls.end(transaction);
-                    } else {
-                        incomingCalls.end(
-                                transaction,
-                                nanoTime.getAsLong() + transaction.remaining().toNanos(),
-                                votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
-                    }
-                    return new CallAnswer(context.nonce(), votes).write(keys);
-                });
+        return transaction.finish().thenApply(votes -> {
+            if (VotedBranch.areReadOnly(votes)) {
+                // No command follows, and a transaction can make any number of these calls.
+                incomingCalls.end(transaction);
+            } else {
+                incomingCalls.end(
+                        transaction,
+                        nanoTime.getAsLong() + transaction.remaining().toNanos(),
+                        votes.get(0).vote() == Vote.ROLLBACK ? List.of() : transaction.ownBranches());
+            }
+            return new CallAnswer(context.nonce(), votes).write(keys);
+        });
     }
 }

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>Any instance of a service can serve a command, because it asks the participants what they know, but it acknowledges COMMIT only if
- * it sees the stores of the instance that took the call. What an instance keeps in memory
+ * it has the stores that the vote names. What an instance keeps in memory
  * only makes it quicker: a call that is delivered twice to one instance is refused, and one that is delivered to two works twice, but only
  * the delivery whose answer arrived can commit. The other waits until the transaction is over and is told or asks the log then.
  *
@@ -134,29 +134,18 @@ public final class RemoteBranches {
             return new JoinResult.Refused(Refusal.of(Reason.DEADLINE_PASSED, transaction));
         }
         String delivery = context.branch() + "." + runtime.delivery();
-        Stores stores = Stores.of(calls);
+
         SubordinateTransaction work = new SubordinateTransaction(
                 // The caller expects its own spelling in the vote.
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(context.audience())),
-                withStores(context, delivery, stores),
+                new VoteNumbers(context, delivery, Stores.of(calls))::of,
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());
         if (!incomingCalls.begin(work, context.branch(), now)) {
             return new JoinResult.Refused(Refusal.of(Reason.ROLLED_BACK, transaction, context.branch()));
         }
-        return new JoinResult.Joined(
-                new RemoteBranch(work, context, keys, incomingCalls, new VoteCheck(stores, calls), runtime.nanoTime()));
-    }
-
-    /** Returns the number that names the stores of this instance, or the delivery if none does. */
-    private static String withStores(CallContext context, String delivery, Stores stores) {
-        if (!stores.areSeveral() || !context.hasRoomForStores()) {
-            return delivery;
-        }
-        return context.acceptsStoreCheck()
-                ? BranchNumber.storeCheck(context.branch(), stores.fingerprint())
-                : BranchNumber.withStores(delivery, stores.fingerprint());
+        return new JoinResult.Joined(new RemoteBranch(work, context, keys, incomingCalls, runtime.nanoTime()));
     }
 
     /**

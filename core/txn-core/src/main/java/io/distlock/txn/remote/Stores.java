@@ -1,130 +1,154 @@
 package io.distlock.txn.remote;
 
 import io.distlock.txn.engine.BranchCalls;
-import io.distlock.txn.engine.ReplicaException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.distlock.txn.engine.StoreCheck;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/**
- * The stores in which this instance prepares branches. Their fingerprint is the sum of a hash per store, so an instance with additional stores
- * can recognize it by subtraction. It omits replicas, so that a vote is still recognized after their promotion. Instances of different releases
- * must recognize each other's fingerprints. Immutable.
- */
-final class Stores {
+/** The stores of an instance, or some of them, and how they relate to the stores that a vote names. Immutable. */
+record Stores(List<Store> all) {
 
-    /** Each further one multiplies the fingerprints that match, and with them the probability of a false match. */
+    /** How many stores an instance may have added to those of a sum. */
     private static final int ADDITIONAL_MAX = 3;
 
-    private static final int DIGITS_MAX = 7;
-    private static final long FINGERPRINTS = 10_000_000;
+    /** Ten stores have 176 such subsets. With 200, one sum in eight would match by accident. */
+    private static final int SUBTRACTED_FROM_MAX = 10;
 
-    private final List<String> identities;
-    private final Set<String> replicaParticipants;
-
-    Stores(List<String> identities) {
-        this(identities, Set.of());
+    /** What it proves that none of a vote's branches is prepared in these stores. */
+    enum Absence {
+        /** The branches have ended: these are the stores that the vote names. */
+        PROVES_END,
+        /** Nothing: the vote names no store, or a name that another store can have too. */
+        PROVES_NOTHING,
+        /** The vote names a store that is not among these, or not on a primary. */
+        IS_OF_OTHER_STORES
     }
 
-    private Stores(List<String> identities, Set<String> replicaParticipants) {
-        this.identities = List.copyOf(identities);
-        this.replicaParticipants = Set.copyOf(replicaParticipants);
+    Stores {
+        all = List.copyOf(all);
     }
 
     static Stores of(BranchCalls calls) {
         return of(calls, Map.of());
     }
 
-    /** @param observed by participant, identities that a command has seen and that may have changed since */
+    /** Returns the stores with the identities that a command has seen, by participant, which may have changed since. */
     static Stores of(BranchCalls calls, Map<String, String> observed) {
-        Set<Object> seen = new HashSet<>();
-        List<String> identities = new ArrayList<>();
-        Set<String> replicaParticipants = new HashSet<>();
-        int anonymous = 0;
-        for (String participant : calls.participants()) {
-            if (!RemoteParticipant.isService(participant) && seen.add(calls.branchStore(participant))) {
-                String identity = observed.getOrDefault(
-                        participant, calls.storeIdentity(participant).orElse(null));
-                identities.add(identity != null ? identity : "#" + ++anonymous);
-                if (identity != null && isReplica(identity)) {
-                    replicaParticipants.add(participant);
-                }
-            }
+        Map<Object, List<String>> byStore = calls.participants().stream()
+                .filter(Predicate.not(RemoteParticipant::isService))
+                .collect(Collectors.groupingBy(calls::branchStore, LinkedHashMap::new, Collectors.toList()));
+        List<Store> stores = new ArrayList<>();
+        int withoutIdentity = 0;
+        for (List<String> participants : byStore.values()) {
+            String first = participants.get(0);
+            String identity =
+                    observed.getOrDefault(first, calls.storeIdentity(first).orElse(null));
+            stores.add(
+                    new Store(identity != null ? identity : Store.WITHOUT_IDENTITY + ++withoutIdentity, participants));
         }
-        return new Stores(identities, replicaParticipants);
+        return new Stores(stores);
     }
 
     boolean areSeveral() {
-        return identities.size() > 1;
+        return all.size() > 1;
     }
 
-    /** Returns seven digits. */
-    String fingerprint() {
-        return digits(LongStream.of(hashesOfPrimaries()).sum());
+    Stores filter(Predicate<Store> condition) {
+        return new Stores(all.stream().filter(condition).toList());
     }
 
-    /** Whether the fingerprint omits the store of a participant as a replica. */
-    boolean omit(String participant) {
-        return replicaParticipants.contains(participant);
+    /** Returns those that an earlier selection has too, with their present identities. */
+    Stores among(Stores earlier) {
+        Set<List<String>> selected =
+                earlier.all.stream().map(Store::participants).collect(Collectors.toSet());
+        return filter(store -> selected.contains(store.participants()));
     }
 
-    /** Whether these include all the stores of an instance whose fingerprint starts with these digits. */
-    boolean include(String fingerprint) {
-        long[] all = identities.stream().mapToLong(Stores::hash).toArray(); // an earlier release names replicas too
-        return matches(fingerprint, hashesOfPrimaries()) || matches(fingerprint, all);
+    /** Returns the stores in which a command for a number has to look. */
+    Stores toVisit(String number) {
+        Optional<Fingerprint> fingerprint = BranchNumber.storesIn(number);
+        if (fingerprint.isEmpty()) {
+            return this;
+        }
+        Stores named = namedSingly(number, fingerprint.get());
+        if (!named.all.isEmpty()) {
+            return named;
+        }
+        if (!fingerprint.get().isSum()) {
+            return filter(Store::isUnidentified); // the visit identifies them
+        }
+        if (primaries().hasSum(fingerprint.get(), 0)) {
+            return primaries();
+        }
+        Stores sharing = filter(store -> !store.hasOwnNumber());
+        return sharing.includeSum(fingerprint.get()) ? sharing : this;
     }
 
-    private long[] hashesOfPrimaries() {
-        return identities.stream()
-                .filter(identity -> !isReplica(identity))
-                .mapToLong(Stores::hash)
-                .toArray();
+    /** Judges the result of a command that has looked in these stores. */
+    Absence absenceOf(String number) {
+        Optional<Fingerprint> fingerprint = BranchNumber.storesIn(number);
+        if (fingerprint.isEmpty()) {
+            return Absence.PROVES_NOTHING;
+        }
+        Fingerprint named = fingerprint.get();
+        List<Store> single = namedSingly(number, named).all;
+        if (!single.isEmpty()) {
+            if (single.stream().anyMatch(Store::isReplica)) {
+                return Absence.IS_OF_OTHER_STORES;
+            }
+            // A store check leaves the doubt to the command for its delivery.
+            return named.isSum() || single.stream().allMatch(store -> store.isUnique() && named.matches(store.hash()))
+                    ? Absence.PROVES_END
+                    : Absence.PROVES_NOTHING;
+        }
+        // An earlier release includes replicas in its sums.
+        return named.isSum() && (primaries().includeSum(named) || includeSum(named))
+                ? Absence.PROVES_END
+                : Absence.IS_OF_OTHER_STORES;
     }
 
-    private static boolean isReplica(String identity) {
-        return identity.endsWith(ReplicaException.IDENTITY_SUFFIX);
+    /** A store check has only the form of a sum, also for one store. */
+    private Stores namedSingly(String number, Fingerprint fingerprint) {
+        boolean canBeSingle = !fingerprint.isSum() || StoreCheck.callOf(number).isPresent();
+        return filter(store ->
+                canBeSingle && store.hasOwnNumber() && store.hashesInVotes().anyMatch(fingerprint::matches));
     }
 
-    private static boolean matches(String fingerprint, long[] hashes) {
-        return matches(fingerprint, hashes, 0, LongStream.of(hashes).sum(), 0);
+    private Stores primaries() {
+        return filter(store -> !store.isReplica());
     }
 
-    private static boolean matches(String fingerprint, long[] hashes, int from, long sum, int omitted) {
-        if (digits(sum).startsWith(fingerprint)) {
+    private boolean includeSum(Fingerprint fingerprint) {
+        return hasSum(fingerprint, all.size() <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
+    }
+
+    private boolean hasSum(Fingerprint fingerprint, int omittedMax) {
+        long[] hashes = all.stream().mapToLong(Store::hash).toArray();
+        return hasSum(fingerprint, hashes, 0, LongStream.of(hashes).sum(), omittedMax);
+    }
+
+    private static boolean hasSum(Fingerprint fingerprint, long[] hashes, int from, long sum, int omittedMax) {
+        if (fingerprint.matches(sum)) {
             return true;
         }
-        for (int i = from; i < hashes.length && omitted < ADDITIONAL_MAX; i++) {
-            if (matches(fingerprint, hashes, i + 1, sum - hashes[i], omitted + 1)) {
+        for (int i = from; i < hashes.length && omittedMax > 0; i++) {
+            if (hasSum(fingerprint, hashes, i + 1, sum - hashes[i], omittedMax - 1)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static String digits(long sum) {
-        String digits = Long.toString(Math.floorMod(sum, FINGERPRINTS));
-        return "0".repeat(DIGITS_MAX - digits.length()) + digits;
-    }
-
-    private static long hash(String identity) {
-        try {
-            return ByteBuffer.wrap(
-                            MessageDigest.getInstance("SHA-256").digest(identity.getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform provides SHA-256", e);
-        }
-    }
-
+    /** Describes a few of them, for a warning. */
     @Override
     public String toString() {
-        return identities.toString();
+        return all.size() <= SUBTRACTED_FROM_MAX ? all.toString() : all.size() + " resources";
     }
 }

@@ -104,7 +104,7 @@ public interface TransactionParticipant {
 
     /**
      * Returns a text that identifies the {@linkplain #branchStore() store} across processes: equal on instances that see the same branches,
-     * and different otherwise. An instance acknowledges COMMIT for a call that another instance took only if it has that instance's stores.
+     * and different otherwise. An instance acknowledges COMMIT only if it has the stores in which the call prepared.
      * Stores without an identity, the default, are compared by their number. Does not block.
      */
     default Optional<String> storeIdentity() {

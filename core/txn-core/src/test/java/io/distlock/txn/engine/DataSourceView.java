@@ -7,6 +7,7 @@ import io.distlock.txn.DistributedTransactionException;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.InDoubtBranch;
+import io.distlock.txn.spi.Vote;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,14 @@ final class DataSourceView {
     /** Depends on the last listing, which may precede a promotion. */
     String identity() {
         return ledToReplica ? replicaIdentity() : database.name;
+    }
+
+    /** What a demoted server prepares never reaches the new primary. */
+    Vote prepare(BranchId branch) {
+        if (!database.leadsToReplica(client)) {
+            return database.prepare(branch);
+        }
+        return bug == RemoteBug.DEMOTED_SERVER_VOTES ? Vote.PREPARED : Vote.ROLLBACK;
     }
 
     void prepared(BranchId branch) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -25,6 +26,8 @@ final class DeploymentScenario {
     static final String[] SOMETIMES = Stream.concat(
                     Stream.of(RemoteScenario.SOMETIMES), Stream.of("copy tried to abort"))
             .toArray(String[]::new);
+
+    static final String[] SOMETIMES_WITH_LONG_OUTAGE = FailoverScenario.SOMETIMES;
 
     private static final String ORIGINAL = "production";
     private static final String COPY = "staging";
@@ -47,11 +50,37 @@ final class DeploymentScenario {
                 new RemoteHistory(simulation, log),
                 bug);
         remote.services().put("orders", new SimulatedService(remote, "orders", database("billing"), true, 2));
-        remote.services().put("inventory", new SimulatedService(remote, "inventory", views(), false));
     }
 
     void play() {
+        remote.services().put("inventory", new SimulatedService(remote, "inventory", views(), false));
         remote.play(new Copy());
+    }
+
+    /** The first instance has another database than the second. */
+    void playWithWrongDatabase() {
+        playWithLongOutage(List.of(database("other")), List.of(database("stock")));
+    }
+
+    /** The sum of the hashes of these two databases has the same seven digits as the hash of the first. */
+    void playWithCollidingTenant() {
+        SimulatedParticipant stock = database("stock");
+        playWithLongOutage(List.of(stock), List.of(stock, database("tenant4704741")));
+    }
+
+    /** The second instance cannot reach its last database for longer than the first waits for evidence. */
+    private void playWithLongOutage(List<SimulatedParticipant> first, List<SimulatedParticipant> second) {
+        SimulatedService inventory = new SimulatedService(remote, "inventory", List.of(first, second), false);
+        remote.services().put("inventory", inventory);
+        SimulatedParticipant database = second.get(second.size() - 1);
+        VirtualProcess instance = inventory.instances.get(1).process();
+        int from = random.nextInt(4_000);
+        var unusedStart =
+                simulation.scheduler().schedule(() -> database.route(instance, true), from, TimeUnit.MILLISECONDS);
+        var unusedEnd = simulation
+                .scheduler()
+                .schedule(() -> database.route(instance, false), from + 30_000, TimeUnit.MILLISECONDS);
+        remote.play();
     }
 
     /** The second instance adds a database, replaces the only one, or replaces one of two. */

@@ -27,6 +27,40 @@ class DeploymentSimulationTests {
     }
 
     @Test
+    void instanceOnAnotherDatabaseLosesNoCommit() {
+        Seeds.first(100)
+                .sometimes(DeploymentScenario.SOMETIMES_WITH_LONG_OUTAGE)
+                .run(simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).playWithWrongDatabase());
+    }
+
+    @Test
+    void addedTenantWhoseHashCollidesLosesNoCommit() {
+        Seeds.first(100)
+                .sometimes(DeploymentScenario.SOMETIMES_WITH_LONG_OUTAGE)
+                .run(simulation -> new DeploymentScenario(simulation, RemoteBug.NONE).playWithCollidingTenant());
+    }
+
+    @Test
+    void voteThatNamesNothingIsCaughtAsLostCommit() {
+        RemoteBug bug = RemoteBug.VOTE_NAMES_NOTHING;
+        Seeds.Finding finding = Seeds.first(2_000)
+                .sometimes(DeploymentScenario.SOMETIMES_WITH_LONG_OUTAGE)
+                .mustCatch(bug.name(), simulation -> new DeploymentScenario(simulation, bug).playWithWrongDatabase());
+
+        assertThat(finding.failure()).hasMessageContainingAll("ROLLED_BACK", "COMMIT");
+    }
+
+    @Test
+    void voteOfADemotedServerIsCaughtAsLostCommit() {
+        RemoteBug bug = RemoteBug.DEMOTED_SERVER_VOTES;
+        Seeds.Finding finding = Seeds.first(2_000)
+                .sometimes(FailoverScenario.SOMETIMES)
+                .mustCatch(bug.name(), simulation -> new FailoverScenario(simulation, bug).play());
+
+        assertThat(finding.failure()).hasMessageContainingAll("stock is null", "COMMIT");
+    }
+
+    @Test
     void failoverSplitsNoTransaction() {
         Seeds.first(200)
                 .sometimes(FailoverScenario.SOMETIMES)

@@ -25,6 +25,10 @@ enum RemoteBug {
     UNSEEN_DATABASE_IS_EMPTY,
     /** During a failover: a replica responds with an empty listing, which an instance takes for that of the primary. */
     REPLICA_LISTS_NOTHING,
+    /** During a deployment: a vote does not say in which database its work is. */
+    VOTE_NAMES_NOTHING,
+    /** During a switchover: a prepare succeeds on the former primary, as on MySQL, and nobody asks for the server's role afterwards. */
+    DEMOTED_SERVER_VOTES,
     /** A copy of the log takes the incarnations of the original for retired ones of its own. */
     COPIED_LOG_ABORTS
 }

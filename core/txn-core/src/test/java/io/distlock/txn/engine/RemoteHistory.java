@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What services did for transactions and heard of each other, seen from outside, and whether it ended as it must: the work of a
@@ -29,6 +30,9 @@ import java.util.regex.Pattern;
 final class RemoteHistory {
 
     private static final Pattern PREPARED = Pattern.compile("[=+]([0-9.]+)@[A-Za-z0-9._-]+=P");
+
+    private static final Pattern WITH_STORES =
+            Pattern.compile("^(\\d+\\.\\d+(?:\\.\\d+\\.\\d+)*)\\.0\\d*\\.\\d+(?=(\\.\\d+)?$)");
 
     private final Simulation simulation;
     private final SimulatedLog log;
@@ -56,7 +60,7 @@ final class RemoteHistory {
     /** An order reached a process. */
     void ordered(String path, VirtualProcess process) {
         String[] parts = path.split("/");
-        VirtualProcess worker = workers.get(parts[3] + "/" + parts[4]);
+        VirtualProcess worker = workers.get(parts[3] + "/" + withoutStores(parts[4]));
         if (worker != null && worker != process && path.endsWith("/commit")) {
             simulation.sometimes("committed by another instance");
         }
@@ -137,13 +141,14 @@ final class RemoteHistory {
         if (withFailedCall.contains(commit.transaction())) {
             simulation.sometimes("committed without a call that failed");
         }
-        Set<String> calls = new HashSet<>();
-        listed.forEach(number -> calls.add(parent(number)));
+        Set<String> deliveries =
+                listed.stream().map(RemoteHistory::withoutStores).collect(Collectors.toSet());
+        Set<String> calls = deliveries.stream().map(RemoteHistory::parent).collect(Collectors.toSet());
         if (branches.keySet().stream()
                 .filter(branch -> branch.transaction().equals(commit.transaction()))
-                .map(branch -> parent(branch.branch()))
+                .map(branch -> parent(withoutStores(branch.branch())))
                 .anyMatch(delivery ->
-                        !delivery.isEmpty() && !listed.contains(delivery) && calls.contains(parent(delivery)))) {
+                        !delivery.isEmpty() && !deliveries.contains(delivery) && calls.contains(parent(delivery)))) {
             simulation.sometimes("one of two deliveries committed");
         }
     }
@@ -164,12 +169,20 @@ final class RemoteHistory {
 
     /** Whether a delivery, or a participant, is one of a service that the coordinator has not called itself. */
     static boolean isOnTheWay(String number) {
-        return number.chars().filter(character -> character == '.').count() >= 3;
+        return withoutStores(number)
+                        .chars()
+                        .filter(character -> character == '.')
+                        .count()
+                >= 3;
     }
 
     private static boolean lists(DecisionRecord record, BranchId branch) {
         return record.branches().stream()
                 .anyMatch(listed -> listed.equals(branch) || listed.branch().equals(parent(branch.branch())));
+    }
+
+    private static String withoutStores(String number) {
+        return WITH_STORES.matcher(number).replaceFirst("$1");
     }
 
     private static String parent(String number) {
@@ -209,8 +222,9 @@ final class RemoteHistory {
             case UNLISTED_BELOW_COMMITS -> true;
             case CALL_LISTED ->
                 !parent(listed.branch()).isEmpty()
-                        && parent(parent(branch.branch())).equals(parent(listed.branch()));
-            case ANY_DEPTH -> branch.isBelow(listed.branch());
+                        && parent(parent(withoutStores(branch.branch())))
+                                .equals(parent(withoutStores(listed.branch())));
+            case ANY_DEPTH -> branch.isBelow(withoutStores(listed.branch()));
             default -> false;
         };
     }

@@ -28,6 +28,8 @@ class RemoteSimulationTests {
                 "CLONED_LOG_ANSWERS",
                 "UNSEEN_DATABASE_IS_EMPTY",
                 "REPLICA_LISTS_NOTHING",
+                "VOTE_NAMES_NOTHING",
+                "DEMOTED_SERVER_VOTES",
                 "COPIED_LOG_ABORTS"
             })
     void deliberateBugIsCaught(RemoteBug bug) {

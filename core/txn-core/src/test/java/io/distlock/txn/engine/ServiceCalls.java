@@ -77,7 +77,7 @@ final class ServiceCalls implements BranchCalls {
         if (!isLocal(branch.participant())) {
             return orders.send(serviceOf(branch.participant()), participant -> participant.prepare(branch));
         }
-        CompletionStage<Vote> vote = local(branch.participant(), "prepare", participant -> participant.prepare(branch))
+        CompletionStage<Vote> vote = send(branch.participant(), "prepare", view -> view.prepare(branch))
                 .thenApply(given -> noted(branch, given == Vote.PREPARED, given));
         return remote.bug() == RemoteBug.ANSWERED_BEFORE_PREPARED
                 ? CompletableFuture.completedFuture(Vote.PREPARED)
@@ -148,6 +148,9 @@ final class ServiceCalls implements BranchCalls {
 
     @Override
     public Optional<String> storeIdentity(String participant) {
+        if (remote.bug() == RemoteBug.VOTE_NAMES_NOTHING) {
+            return Optional.empty();
+        }
         return Optional.of(isLocal(participant) ? view(participant).identity() : participant);
     }
 

@@ -13,11 +13,15 @@ import io.distlock.txn.spi.DecisionRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class CommitEvidenceTests {
@@ -35,37 +39,37 @@ class CommitEvidenceTests {
 
     @Test
     void branchThatWasFoundProvesASingleStoreDelivery() {
-        assertThat(evidence.outcome(commit("1.7"), true, Map.of())).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(evidence.outcome(commit("1.7"), true, stores("#1"))).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
     void absenceIsAcknowledgedOnlyAfterOtherInstancesHadTimeToRecover() {
-        assertThat(evidence.outcome(commit("1.7"), false, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit("1.7"), false, stores("#1"))).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.RECOVERY_WAIT.toNanos());
 
-        assertThat(evidence.outcome(commit("1.7"), false, Map.of())).isEqualTo(BranchOutcome.COMMITTED);
-        assertThat(evidence.outcome(commit("2.7"), false, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit("1.7"), false, stores("#1"))).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(evidence.outcome(commit("2.7"), false, stores("#1"))).isEqualTo(BranchOutcome.UNFINISHED);
     }
 
     @Test
     void deliveryWithAnUnseenStoreIsNeverAcknowledgedAndBecomesAHazard() {
-        BranchCommand commit =
-                commit(BranchNumber.withStores("1.7", stores("#1", "ledger").fingerprint()));
-        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
+        BranchCommand commit = commit(BranchNumber.withStores("1.7", sum("#1", "ledger")));
+        assertThat(evidence.outcome(commit, true, stores("#1"))).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.RECOVERY_WAIT.toNanos());
-        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(evidence.outcome(commit, true, stores("#1"))).isEqualTo(BranchOutcome.UNFINISHED);
 
         nanos.addAndGet(CommitEvidence.HAZARD_AFTER.toNanos());
-        assertThat(evidence.outcome(commit, true, Map.of())).isEqualTo(BranchOutcome.HAZARD);
+        assertThat(evidence.outcome(commit, true, stores("#1"))).isEqualTo(BranchOutcome.HAZARD);
     }
 
     @Test
     void rollbackIsAcknowledgedOnlyByAnInstanceWithTheStoresOfTheDelivery() {
         BranchCalls former = services.calls(services.stock);
         BranchCalls extended = services.calls(services.stock, new FakeParticipant("added"));
-        String delivery = BranchNumber.withStores("1.7", Stores.of(extended).fingerprint());
+        String delivery = BranchNumber.withStores(
+                "1.7", Fingerprint.ofSum(Stores.of(extended).all()));
 
         assertThat(rollBack(former, delivery)).isEqualTo(BranchOutcome.UNFINISHED);
         assertThat(rollBack(extended, delivery)).isEqualTo(BranchOutcome.ROLLED_BACK);
@@ -74,26 +78,58 @@ class CommitEvidenceTests {
 
     @Test
     void instanceWithAdditionalStoresRecognizesTheFingerprint() {
-        String fingerprint = stores("a", "b").fingerprint();
+        Fingerprint fingerprint = sum("a", "b");
 
-        assertThat(stores("b", "a").include(fingerprint)).isTrue();
-        assertThat(stores("x", "a", "y", "b", "z").include(fingerprint)).isTrue();
-        assertThat(stores("a").include(fingerprint)).isFalse();
-        assertThat(stores("a", "c").include(fingerprint)).isFalse();
+        assertThat(include(fingerprint, "b", "a")).isTrue();
+        assertThat(include(fingerprint, "x", "a", "y", "b", "z")).isTrue();
+        assertThat(include(fingerprint, "a")).isFalse();
+        assertThat(include(fingerprint, "a", "c")).isFalse();
+    }
+
+    @Test
+    void largeSetIsNotRecognizedBySubtraction() {
+        String[] tenants = IntStream.range(0, 200).mapToObj(i -> "tenant" + i).toArray(String[]::new);
+
+        assertThat(include(sum(tenants), tenants)).isTrue();
+        for (int added = 0; added < 48; added++) {
+            Fingerprint extended = sum(
+                    Stream.concat(Stream.of(tenants), Stream.of("new" + added)).toArray(String[]::new));
+
+            assertThat(include(extended, tenants)).as("with tenant %d", added).isFalse();
+        }
+    }
+
+    @Test
+    void sumOmitsAnyNumberOfReplicasAndIsRecognizedAfterTheirPromotion() {
+        assertThat(include(sum("a"), "a", "b (replica)", "c (replica)", "d (replica)", "e (replica)"))
+                .isTrue();
+        assertThat(include(sum("a"), "a", "b")).isTrue();
+        assertThat(include(sum("a"), "a (replica)", "b")).isFalse();
     }
 
     @Test
     void fingerprintIsTheSameInEveryRelease() {
-        assertThat(stores("stock:dataSource@7/stock", "#1").fingerprint()).isEqualTo("2670656");
+        assertThat(sum("stock:dataSource@7/stock", "#1").digits()).isEqualTo("2670656");
     }
 
-    @Test
-    void fingerprintLeavesRoomForTheLastBranchAtEveryLevel() {
-        assertThat(BranchNumber.withStores("64.1234567", "7654321")).isEqualTo("64.1234567.0.7654321");
-        assertThat(BranchNumber.withStores("64.1234567.64.1234567", "7654321"))
-                .isEqualTo("64.1234567.64.1234567.0.76543");
-        assertThat(BranchNumber.withStores("1.1234567.1.1234567.1.1234567", "7654321"))
-                .isEqualTo("1.1234567.1.1234567.1.1234567");
+    @ParameterizedTest
+    @CsvSource({
+        "64.1234567, 1234567654321, .0.7654321, .0123456.7654321",
+        "64.1234567.64.1234567, 1234567654321, .0.76543, .0123.45",
+        "1.1234567.1.1234567.1.1234567, 1234567654321, '', ''"
+    })
+    void fingerprintLeavesRoomForTheLastBranchAtEveryLevel(String delivery, long hash, String ofSum, String ofOne) {
+        assertThat(BranchNumber.withStores(delivery, Fingerprint.ofSum(hash))).isEqualTo(delivery + ofSum);
+        assertThat(BranchNumber.withStores(delivery, Fingerprint.ofOne(hash))).isEqualTo(delivery + ofOne);
+        assertThat(BranchNumber.withoutStores(delivery + ofOne)).isEqualTo(delivery);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.0471193", "1.0471193.2", "1.0471193.2.0800412", "1.0471193.2.0800412.1"})
+    void leadingZeroOfADeliveryNamesNoStore(String number) {
+        assertThat(BranchNumber.storesIn(number)).isEmpty();
+        assertThat(String.join(".", new BranchId(TRANSACTION, number, "stock").levels()))
+                .isEqualTo(number);
     }
 
     @Test
@@ -103,6 +139,8 @@ class CommitEvidenceTests {
         assertThat(new BranchId(TRANSACTION, "1.7.0.7654321.3", "stock").isAfter(downstream))
                 .isTrue();
         assertThat(new BranchId(TRANSACTION, "1.7.0.7654321.1", "stock").isAfter(downstream))
+                .isFalse();
+        assertThat(new BranchId(TRANSACTION, "1.7.0123456.7654321.1", "stock").isAfter(downstream))
                 .isFalse();
     }
 
@@ -148,9 +186,10 @@ class CommitEvidenceTests {
     void callerOfAnEarlierReleaseReceivesFingerprintsOnlyForItsFirstCalls() {
         String nonce = "A".repeat(22);
 
-        assertThat(call("7", nonce).hasRoomForStores()).isTrue();
-        assertThat(call("9", nonce).hasRoomForStores()).isFalse();
-        assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores())
+        assertThat(call("7", nonce).hasRoomForStores(true)).isTrue();
+        assertThat(call("7", nonce).hasRoomForStores(false)).isFalse();
+        assertThat(call("9", nonce).hasRoomForStores(true)).isFalse();
+        assertThat(call("9", CallContext.markedAsCountingPrepared(nonce)).hasRoomForStores(true))
                 .isTrue();
     }
 
@@ -165,7 +204,18 @@ class CommitEvidenceTests {
     }
 
     private static Stores stores(String... identities) {
-        return new Stores(List.of(identities));
+        return new Stores(Stream.of(identities)
+                .map(identity -> new Store(identity, List.of(identity)))
+                .toList());
+    }
+
+    private static Fingerprint sum(String... identities) {
+        return Fingerprint.ofSum(stores(identities).all());
+    }
+
+    private static boolean include(Fingerprint fingerprint, String... identities) {
+        String number = BranchNumber.withStores("1.7", fingerprint);
+        return stores(identities).toVisit(number).absenceOf(number) == Stores.Absence.PROVES_END;
     }
 
     private static BranchCommand commit(String branch) {

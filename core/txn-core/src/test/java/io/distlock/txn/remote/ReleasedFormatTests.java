@@ -8,6 +8,7 @@ import io.distlock.txn.engine.StoreCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,8 @@ class ReleasedFormatTests {
     private static final String POSTGRES = "stock:dataSource@7587654321098765432/stock";
     private static final String MYSQL = "stock:archive@bücher";
     private static final String ROUTED = "routed:default,north,south";
-    private static final Stores STORES = new Stores(List.of(POSTGRES, MYSQL, ROUTED));
+    private static final Stores STORES = stores(POSTGRES, MYSQL, ROUTED);
+    private static final Fingerprint SUM = Fingerprint.ofSum(STORES.all());
 
     private static final String FIRST_LEVEL = "2.0471193";
     private static final String SECOND_LEVEL = "12.0471193.34.8800412";
@@ -49,25 +51,38 @@ class ReleasedFormatTests {
 
     @Test
     void releasedFingerprintIsRecognizedOnlyWithAllItsStores() {
-        Stores extended = new Stores(List.of("#1", ROUTED, MYSQL, POSTGRES));
-        Stores reduced = new Stores(List.of(POSTGRES, MYSQL));
+        Stores extended = stores("#1", ROUTED, MYSQL, POSTGRES);
+        Stores reduced = stores(POSTGRES, MYSQL);
 
         for (String number : List.of("first-level", "second-level", "store-check")) {
-            String fingerprint = BranchNumber.storesIn(released.get(number)).orElseThrow();
-
-            assertThat(STORES.include(fingerprint)).as(number).isTrue();
-            assertThat(extended.include(fingerprint)).as(number).isTrue();
-            assertThat(reduced.include(fingerprint)).as(number).isFalse();
+            assertThat(STORES.absenceOf(released.get(number))).as(number).isEqualTo(Stores.Absence.PROVES_END);
+            assertThat(extended.absenceOf(released.get(number))).as(number).isEqualTo(Stores.Absence.PROVES_END);
+            assertThat(reduced.absenceOf(released.get(number))).as(number).isEqualTo(Stores.Absence.IS_OF_OTHER_STORES);
         }
+    }
+
+    /** Decisions and prepared branches keep these numbers too. */
+    @Test
+    void numberOfOneStoreIsFixed() {
+        assertThat(BranchNumber.withStores(
+                        FIRST_LEVEL, Fingerprint.ofOne(STORES.all().get(0).hash())))
+                .isEqualTo("2.0471193.0779191.6695222");
+    }
+
+    private static Stores stores(String... identities) {
+        return new Stores(Stream.of(identities)
+                .map(identity -> new Store(identity, List.of(identity)))
+                .toList());
     }
 
     private StoredRecords write() {
         Stores withoutIdentities = Stores.of(
                 services.calls(new FakeParticipant("stock"), new FakeParticipant("bonus"), services.remote("payment")));
         return StoredRecords.of(new TreeMap<>(Map.of(
-                "first-level", BranchNumber.withStores(FIRST_LEVEL, STORES.fingerprint()),
-                "second-level", BranchNumber.withStores(SECOND_LEVEL, STORES.fingerprint()),
-                "store-check", BranchNumber.storeCheck(THIRD_LEVEL_CALL, STORES.fingerprint()),
-                "without-identities", BranchNumber.withStores(FIRST_LEVEL, withoutIdentities.fingerprint()))));
+                "first-level", BranchNumber.withStores(FIRST_LEVEL, SUM),
+                "second-level", BranchNumber.withStores(SECOND_LEVEL, SUM),
+                "store-check", BranchNumber.storeCheck(THIRD_LEVEL_CALL, SUM),
+                "without-identities",
+                        BranchNumber.withStores(FIRST_LEVEL, Fingerprint.ofSum(withoutIdentities.all())))));
     }
 }

@@ -50,7 +50,7 @@ class SlowStoreCommandTests {
     private final BranchOrders orders =
             new BranchOrders(calls, new IncomingCalls(RemoteOptions.of("inventory")), () -> 0);
     private final String delivery =
-            BranchNumber.withStores("1.7", Stores.of(calls).fingerprint());
+            BranchNumber.withStores("1.7", Fingerprint.ofSum(Stores.of(calls).all()));
 
     @AfterEach
     void close() {

@@ -41,7 +41,8 @@ class StoreCheckTests {
     private final ExecutorService threads = Executors.newFixedThreadPool(2);
     private final ParticipantCalls both =
             new ParticipantCalls(List.of(services.ledger, added), threads, services.timer, TestTimeout.LIMIT);
-    private final String check = BranchNumber.storeCheck(CALL, Stores.of(both).fingerprint());
+    private final String check =
+            BranchNumber.storeCheck(CALL, Fingerprint.ofSum(Stores.of(both).all()));
     private final RemoteBranches payment = services.service("payment", both, 21);
     private final RemoteBranches inventory = services.service(
             "inventory", services.calls(services.stock, services.remote("inventory"), services.remote("payment")), 22);

@@ -20,11 +20,15 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -34,8 +38,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** COMMIT reaches an instance with several stores that did not take the call, and its database does not list the branch. */
+/** A command reaches an instance with several stores that did not take the call. */
 @Tag("database")
 class XaCommandIT {
 
@@ -67,7 +73,8 @@ class XaCommandIT {
     @BeforeEach
     void vote() throws Exception {
         stock.probe();
-        delivery = BranchNumber.withStores("1.7", Stores.of(calls).fingerprint());
+        delivery = BranchNumber.withStores(
+                "1.7", Fingerprint.ofSum(Stores.of(calls).all()));
     }
 
     @AfterEach
@@ -105,6 +112,37 @@ class XaCommandIT {
 
         assertThat(onReplica).isEqualTo(BranchOutcome.UNFINISHED);
         assertThat(commit()).isEqualTo(BranchOutcome.COMMITTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMMIT, COMMITTED", "ROLLBACK, ROLLED_BACK"})
+    void commandOpensNoSessionInTheOtherPools(Kind kind, BranchOutcome expected) throws Exception {
+        AtomicInteger sessions = new AtomicInteger();
+        XaSource unavailable = () -> {
+            sessions.incrementAndGet();
+            throw new SQLException("This tenant's database is down");
+        };
+        List<XaParticipant> pools = Stream.concat(
+                        Stream.of(stock),
+                        IntStream.range(1, 200)
+                                .mapToObj(i -> new XaParticipant(
+                                        "tenant" + i, unavailable, XaOptions.defaults(), System::nanoTime)))
+                .toList();
+        ParticipantCalls tenants = new ParticipantCalls(pools, threads, timer, TestTimeout.NEVER);
+        String nonce = CallContext.markedAsCountingPrepared("A".repeat(22));
+        CallContext call = new CallContext(ORDER, "2", "inventory", Instant.EPOCH, Duration.ofSeconds(1), nonce);
+        String number = new VoteNumbers(call, "2.7", Stores.of(tenants)).of("stock");
+        prepare(new BranchId(ORDER, number + ".1", "stock"));
+        BranchOrders instance = new BranchOrders(tenants, new IncomingCalls(RemoteOptions.of("inventory")), () -> 0);
+
+        // MariaDB rejects the command until it has closed the connection.
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> Services.await(instance.carryOut(
+                                new BranchCommand(kind, ORDER, number, "inventory", Instant.EPOCH, nonce)))
+                        == expected);
+
+        assertThat(stock.inDoubt(10)).isEmpty();
+        assertThat(sessions).hasValue(0);
     }
 
     private BranchOutcome commit() throws Exception {

@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out what the coordinator orders: any instance can, since the table knows it all. Thread-safe. */
+/**
+ * Executes the commands of the coordinator, on any instance. It acknowledges a commit only for a row that it has found, so an instance on
+ * another database responds {@code unknown}, and its votes need not name the database. Thread-safe.
+ */
 final class Orders {
 
     static final String PATH = "/txn/branches/";

@@ -22,9 +22,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -41,6 +44,7 @@ import org.springframework.web.client.RestClient;
  * an added data source and another role.
  */
 @Tag("database")
+@ExtendWith(OutputCaptureExtension.class)
 class DifferingInstancesIT {
 
     private static final String NEVER_ASKS_THE_LOG = "distlock.txn.recovery.interval=1h";
@@ -81,6 +85,22 @@ class DifferingInstancesIT {
         }
 
         assertThat(rows("green")).isOne();
+    }
+
+    @Test
+    void instanceThatRestartsOnAnotherDatabaseSaysWhyItDoesNotAcknowledge(CapturedOutput output) throws Exception {
+        try (ConfigurableApplicationContext moved = startStock(NEVER_ASKS_THE_LOG, "stock=" + cluster.url("green"))) {
+            order(former, moved);
+            Cluster.eventually(() -> assertThat(!isDecisionKept()
+                            || output.toString().contains("Cannot confirm the commit of branch " + transaction))
+                    .isTrue());
+
+            assertThat(isDecisionKept()).isTrue();
+            commandsGoTo = Cluster.address(former);
+            awaitDecisionCollected();
+        }
+
+        assertThat(rows("stock")).isOne();
     }
 
     @Test

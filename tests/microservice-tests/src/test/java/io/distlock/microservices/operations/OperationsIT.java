@@ -108,8 +108,12 @@ class OperationsIT {
         }
 
         shop.assertSettled();
-        assertThat(withoutTheLedger(Kind.COMMIT))
-                .noneMatch(commit -> commit.request().succeeded());
+        // An instance without the ledger acknowledges only the command for the other database.
+        assertThat(shop.traffic()
+                        .commands(Kind.COMMIT, STOCK)
+                        .filter(commit -> commit.receiver().release().hasLedger() && commit.request().succeeded())
+                        .map(Exchange::transaction))
+                .containsAll(withoutTheLedger(Kind.COMMIT).map(Exchange::transaction).toList());
         shop.stop(shop.instanceOf(STOCK));
     }
 

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /** Adds the business key to a transaction, and tells which calls and databases its branches stand for. Thread-safe. */
 final class TransactionDescriptions {
 
-    /** The number of a call of this process, optionally followed by its delivery and the stores of the instance. */
-    private static final Pattern DIRECT_CALL = Pattern.compile("(\\d+)(?:\\.\\d+(?:\\.0\\.\\d+)?)?");
+    /** The number of a call of this process, optionally followed by its delivery and the name of its stores. */
+    private static final Pattern DIRECT_CALL = Pattern.compile("(\\d+)(?:\\.\\d+(?:\\.0\\d*\\.\\d+)?)?");
 
-    private static final Pattern ONE_LEVEL = Pattern.compile("(?:\\.0)?\\.\\d+");
+    private static final Pattern ONE_LEVEL = Pattern.compile("(?:\\.0\\d*)?\\.\\d+");
     private static final String ENDED = "ended";
 
     private final TransactionEngines engines;

@@ -92,7 +92,9 @@ public final class BranchWatcher implements SmartLifecycle, AutoCloseable {
      */
     public CompletionStage<Void> commandExecuted(String transaction, String branch) {
         List<Watch> ended = watches.stream()
-                .filter(watch -> watch.call.branch().equals(branch) || watch.call.isBelow(branch))
+                .filter(watch -> watch.call.branch().equals(branch)
+                        || watch.call.isBelow(branch)
+                        || watch.branches.stream().anyMatch(own -> own.isBelow(branch)))
                 .filter(watch -> watch.call.transaction().toString().equals(transaction))
                 .toList();
         check(ended, PreparedListing::request);

@@ -122,8 +122,7 @@ final class CallCompletion implements EarlierCalls {
         DetachedCallbacks waiting = callbacks;
         if (waiting != null && !waiting.isEmpty()) {
             waiting.takeResourcesExcept(boundBefore);
-            watcher.watch(
-                    call.listedBranch(), call.ownBranches(), participants, CallerContext.of(() -> complete(waiting)));
+            watcher.watch(call.branch(), call.ownBranches(), participants, CallerContext.of(() -> complete(waiting)));
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +53,7 @@ class RollingServiceUpdate {
     private final Version old = releaseHasJoinedMode ? Version.OLD_JOINED : Version.OLD_JTA;
     private final List<String> committed = new ArrayList<>();
     private DatabaseServer server;
+    private JdbcTemplate archive;
     private Service order;
     private Service stock;
     private Service account;
@@ -61,6 +63,9 @@ class RollingServiceUpdate {
     @BeforeEach
     void start() throws IOException {
         server = DatabaseServer.start(Map.of("max_connections", "200"));
+        server.createDatabase("archive_db");
+        archive = new JdbcTemplate(DatabaseUrl.dataSource(server.jdbcUrl("archive_db")));
+        archive.execute("CREATE TABLE entry (id VARCHAR(20) PRIMARY KEY)");
         order = new Service("order");
         stock = new Service("stock");
         account = new Service("account");
@@ -86,6 +91,7 @@ class RollingServiceUpdate {
         replace(account, old, stock);
         if (releaseHasJoinedMode) {
             replace(order, Version.OLD_JTA, account);
+            replace(stock, old, order);
             services.forEach(this::commitAndRollBack);
         }
     }
@@ -115,7 +121,15 @@ class RollingServiceUpdate {
         commit(peer, peerCommits);
         rollBack(peer, peerRollsBack);
         victim.awaitReady();
-        assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(8);
+        long inArchive = releaseHasJoinedMode
+                ? 2
+                        * Stream.of(victim, peer)
+                                .filter(initiator -> !initiator.equals(stock))
+                                .count()
+                : 0;
+        assertThat((long) server.preparedTransactions())
+                .as("branches to recover")
+                .isEqualTo(8 + inArchive);
         services.forEach(service -> service.address.way = Gateway.STRAIGHT);
 
         awaitOutcomes();
@@ -153,6 +167,11 @@ class RollingServiceUpdate {
     private void awaitOutcomes() {
         await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
             assertThat(server.preparedTransactions()).as("prepared branches").isZero();
+            assertThat(archive.queryForList("SELECT id FROM entry", String.class))
+                    .as("entries of the second database of stock")
+                    .containsExactlyInAnyOrderElementsOf(committed.stream()
+                            .filter(id -> releaseHasJoinedMode && !id.startsWith(stock.name))
+                            .toList());
             for (Service service : services) {
                 assertThat(service.jdbc.queryForList("SELECT id FROM entry", String.class))
                         .as("entries of " + service.name)
@@ -190,6 +209,7 @@ class RollingServiceUpdate {
         }
 
         void launch(Version nextVersion) {
+Class<?> main = ServiceWorker.class;
             List<String> properties = new ArrayList<>(List.of(
                     "test.bare=true",
                     "test.peers="
@@ -219,6 +239,11 @@ class RollingServiceUpdate {
                 // With the outbox as a second store, a successor acknowledges COMMIT only if it recognizes the
                 // fingerprint.
                 properties.add("distlock.txn.messages.enabled=true");
+                if (equals(stock)) { // with two databases, its votes name each of them
+main = ArchivingWorker.class;
+                    properties.add("test.archive.jdbc-url=" + server.jdbcUrl("archive_db"));
+                    properties.add("test.archive.minimum-idle=1");
+                }
                 if (nextVersion.isReleased() && instances > 0) {
                     // On PostgreSQL, the release's script would wait for the predecessor's prepared branches.
                     properties.add("distlock.txn.tcc.initialize-schema=never");
@@ -234,8 +259,7 @@ class RollingServiceUpdate {
             version = nextVersion;
             process = WorkerProcess.launch(
                     "%s-%s-%d".formatted(version.name().toLowerCase(Locale.ROOT).replace('_', '-'), name, ++instances),
-                    ServiceWorker.class,
-                    List.of(),
+                    main, List.of(),
                     properties.toArray(String[]::new));
         }
 

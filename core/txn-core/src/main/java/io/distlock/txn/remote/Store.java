@@ -1,0 +1,97 @@
+package io.distlock.txn.remote;
+
+import io.distlock.txn.engine.ReplicaException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+/**
+ * A place where an instance prepares branches. Immutable.
+ *
+ * @param identity see {@link io.distlock.txn.spi.TransactionParticipant#storeIdentity()}. Its hash is stored in branch numbers, so its forms
+ *     never change: {@code <participant>@<database>} for XA, {@code routed:<keys>} for routed TCC, and {@code #<n>} if it has none
+ * @param participants those that keep their branches in it
+ */
+record Store(String identity, List<String> participants) {
+
+    static final String WITHOUT_IDENTITY = "#";
+
+    private static final String ROUTED = "routed:";
+
+    /** Only PostgreSQL has an identifier that a primary shares with its standbys and with no other server. */
+    private static final Pattern WITH_SYSTEM_IDENTIFIER = Pattern.compile("[^@]+@-?[0-9]+/.*", Pattern.DOTALL);
+
+    Store {
+        participants = List.copyOf(participants);
+    }
+
+    /**
+     * Whether votes name it by a number of its own. The other stores share one number, because the order of compensating steps depends on
+     * their numbers, and instances of every release must derive the same order.
+     */
+    boolean hasOwnNumber() {
+        return !identity.startsWith(WITHOUT_IDENTITY) && !identity.startsWith(ROUTED);
+    }
+
+    /** Whether it led to a replica when it was last asked. */
+    boolean isReplica() {
+        return identity.endsWith(ReplicaException.IDENTITY_SUFFIX);
+    }
+
+    /** Whether it is an XA resource with only a name: a broker, or a database that no session has reached yet. */
+    boolean isUnidentified() {
+        return asPrimary().equals(resourceName());
+    }
+
+    /** Whether no other store can have its identity. Two MySQL servers can have databases of the same name. */
+    boolean isUnique() {
+        return !isXa() || WITH_SYSTEM_IDENTIFIER.matcher(identity).matches();
+    }
+
+    /** Returns the hash of the identity, which differs for a replica. */
+    long hash() {
+        return hash(identity);
+    }
+
+    /** Returns the hash by which a vote names it. That ignores the role, because only a primary prepares. */
+    long hashAsPrimary() {
+        return hash(asPrimary());
+    }
+
+    /** Returns all hashes by which a vote can name it, including that of an instance which had not reached the database yet. */
+    LongStream hashesInVotes() {
+        return isXa() ? LongStream.of(hashAsPrimary(), hash(resourceName())) : LongStream.of(hashAsPrimary());
+    }
+
+    private boolean isXa() {
+        return identity.startsWith(resourceName());
+    }
+
+    private String resourceName() {
+        return participants.get(0) + "@";
+    }
+
+    private String asPrimary() {
+        return isReplica()
+                ? identity.substring(0, identity.length() - ReplicaException.IDENTITY_SUFFIX.length())
+                : identity;
+    }
+
+    private static long hash(String text) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)))
+                    .getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java platform provides SHA-256", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return identity;
+    }
+}
