@@ -290,7 +290,6 @@ final class BranchRows {
     /** Branches that still have to be finished, those that changed last at the end. */
     List<InDoubtBranch> open(Connection connection, String participant, int limit) {
         try (PreparedStatement select = prepare(connection, SELECT_OPEN)) {
-            requirePrimary(connection);
             select.setString(1, participant);
             return inDoubt(select, participant, limit);
         } catch (SQLException e) {
@@ -303,7 +302,6 @@ final class BranchRows {
             Connection connection, String participant, String log, Optional<BranchId> after, int limit) {
         String transaction = after.map(last -> last.transaction().toString()).orElse("");
         try (PreparedStatement select = prepare(connection, SELECT_OPEN_OF)) {
-            requirePrimary(connection);
             select.setString(1, participant);
             select.setString(2, log + "-%");
             select.setString(3, transaction);
@@ -339,7 +337,6 @@ final class BranchRows {
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
         BranchId committed = null;
         try (PreparedStatement select = prepare(connection, SELECT_BELOW)) {
-            requirePrimary(connection);
             select.setString(1, transaction.toString());
             select.setString(2, branch + ".%");
             try (ResultSet row = select.executeQuery()) {

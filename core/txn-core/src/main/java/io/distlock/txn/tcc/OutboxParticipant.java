@@ -130,17 +130,17 @@ public abstract class OutboxParticipant implements TransactionParticipant {
 
     @Override
     public final List<InDoubtBranch> inDoubt(int limit) throws Exception {
-        return steps.scan(connection -> rows.open(connection, name, limit));
+        return steps.scanPrimary(connection -> rows.open(connection, name, limit));
     }
 
     @Override
     public final List<InDoubtBranch> inDoubt(String log, Optional<BranchId> after, int limit) throws Exception {
-        return steps.scan(connection -> rows.openOf(connection, name, log, after, limit));
+        return steps.scanPrimary(connection -> rows.openOf(connection, name, log, after, limit));
     }
 
     @Override
     public final BranchesBelow below(TransactionId transaction, String branch) throws Exception {
-        return steps.once(connection -> rows.below(connection, transaction, branch, name));
+        return steps.onPrimary(connection -> rows.below(connection, transaction, branch, name));
     }
 
     /** Returns the content of a branch that is prepared or being delivered. */

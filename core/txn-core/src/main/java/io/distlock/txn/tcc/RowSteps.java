@@ -1,5 +1,6 @@
 package io.distlock.txn.tcc;
 
+import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.spi.BranchStatus;
@@ -57,14 +58,40 @@ final class RowSteps {
         });
     }
 
+    /** As {@link #scan}, for a listing in which a missing row must prove its absence. */
+    <T extends @Nullable Object> T scanPrimary(LocalWork<T> work) throws Exception {
+        return onPrimary(true, work);
+    }
+
+    /** As {@link #once}, but fails on a replica. */
+    <T extends @Nullable Object> T onPrimary(LocalWork<T> work) throws Exception {
+        return onPrimary(false, work);
+    }
+
+    /** Verifies the database afterwards, because {@link BranchRows#requirePrimary} must precede the first query. */
+    private <T extends @Nullable Object> T onPrimary(boolean isScan, LocalWork<T> work) throws Exception {
+        VerifiedTransactions verified =
+                transactions instanceof VerifiedTransactions own && own.hasFixedDatabase() ? own : null;
+        LocalWork<T> checked = connection -> {
+            if (isScan) {
+                Isolation.avoidReadLocks(connection);
+            }
+            rows.requirePrimary(connection);
+            if (verified != null) {
+                verified.verify(connection, DatabaseLocation.of(connection));
+            }
+            return work.run(connection);
+        };
+        return verified != null ? verified.inUnverifiedTransaction(checked) : transactions.inTransaction(checked);
+    }
+
     Optional<BranchRow> find(BranchId branch) throws Exception {
         return transactions.inTransaction(connection -> rows.findCommitted(connection, branch));
     }
 
     /** Returns a status that survives a failover. */
     BranchStatus status(BranchId branch) throws Exception {
-        return transactions.inTransaction(connection -> {
-            rows.requirePrimary(connection);
+        return onPrimary(connection -> {
             BranchStatus status = rows.findCommitted(connection, branch)
                     .map(row -> row.state().status())
                     .orElse(BranchStatus.UNKNOWN);

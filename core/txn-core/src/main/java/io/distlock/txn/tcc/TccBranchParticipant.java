@@ -137,17 +137,17 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
 
     @Override
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
-        return steps.scan(connection -> steps.rows().open(connection, name(), limit));
+        return steps.scanPrimary(connection -> steps.rows().open(connection, name(), limit));
     }
 
     @Override
     public List<InDoubtBranch> inDoubt(String log, Optional<BranchId> after, int limit) throws Exception {
-        return steps.scan(connection -> steps.rows().openOf(connection, name(), log, after, limit));
+        return steps.scanPrimary(connection -> steps.rows().openOf(connection, name(), log, after, limit));
     }
 
     @Override
     public BranchesBelow below(TransactionId transaction, String branch) throws Exception {
-        return steps.once(connection -> steps.rows().below(connection, transaction, branch, name()));
+        return steps.onPrimary(connection -> steps.rows().below(connection, transaction, branch, name()));
     }
 
     @Override
