@@ -11,6 +11,12 @@ public final class ReplicaCheck {
     /** As text, because newer versions of MariaDB have named values. Aurora sets only the second variable. */
     public static final String MYSQL_CONDITION = "(CONCAT(@@read_only) NOT IN ('0', 'OFF') OR @@innodb_read_only)";
 
+    /**
+     * Ends a query without tables, so that a proxy that splits reads from writes sends it to the server that gets the writes. It locks
+     * nothing, and therefore also runs on a replica and in a read-only transaction.
+     */
+    public static final String ROUTED_AS_WRITE = " FOR UPDATE";
+
     private static final int MYSQL_UNKNOWN_VARIABLE = 1193;
 
     private static final int POSTGRES_WITH_SETTING = 14;
@@ -27,9 +33,8 @@ public final class ReplicaCheck {
     /** Returns false for other databases, and for compatible products that cannot tell. */
     public static boolean isReplica(Connection connection) throws SQLException {
         return switch (DatabaseProduct.of(connection)) {
-            case POSTGRESQL -> isTrue(connection, "SELECT " + postgresCondition(connection));
-            // The locking clause makes a proxy that splits reads from writes choose the server that gets the writes.
-            case MYSQL -> isTrue(connection, "SELECT " + MYSQL_CONDITION + " FROM DUAL FOR UPDATE");
+            case POSTGRESQL -> isTrue(connection, "SELECT " + postgresCondition(connection) + ROUTED_AS_WRITE);
+            case MYSQL -> isTrue(connection, "SELECT " + MYSQL_CONDITION + " FROM DUAL" + ROUTED_AS_WRITE);
             default -> false;
         };
     }

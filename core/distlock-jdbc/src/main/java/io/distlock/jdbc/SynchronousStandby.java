@@ -71,7 +71,8 @@ public final class SynchronousStandby {
         }
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
-                        "SELECT " + IS_CONFIGURED + " AND current_setting('client_min_messages', true) = 'error'")) {
+                        "SELECT " + IS_CONFIGURED + " AND current_setting('client_min_messages', true) = 'error'"
+                                + ReplicaCheck.ROUTED_AS_WRITE)) {
             if (row.next() && row.getBoolean(1) && !hasReportedHiding.getAndSet(true)) {
                 logger.log(
                         Level.WARNING,

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.ReplicaCheck;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -42,7 +43,8 @@ final class DatabaseInstanceId {
                 return connection.getCatalog()
                         + values(
                                 connection,
-                                "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', current_schema())",
+                                "SELECT concat(extract(epoch FROM pg_postmaster_start_time()), ' ', current_schema())"
+                                        + ReplicaCheck.ROUTED_AS_WRITE,
                                 1);
             }
             if (DatabaseProduct.MYSQL.isBehind(connection)) {

@@ -1,6 +1,7 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.AutoCommittedWrite;
+import io.distlock.jdbc.ReplicaCheck;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -65,7 +66,8 @@ final class PostgresSession {
     /** The start time of the current transaction, independent of the session's time zone. Begins one if there is none. */
     String transactionStart() throws SQLException {
         try (Statement statement = driver.createStatement();
-                ResultSet row = statement.executeQuery("SELECT extract(epoch FROM now())")) {
+                ResultSet row =
+                        statement.executeQuery("SELECT extract(epoch FROM now())" + ReplicaCheck.ROUTED_AS_WRITE)) {
             row.next();
             return row.getString(1);
         }
@@ -86,7 +88,8 @@ final class PostgresSession {
     /** Takes one round trip. If the transaction has written, the division fails, and the server skips the commit. */
     boolean commitIfEmpty() throws SQLException {
         try (Statement statement = driver.createStatement()) {
-            statement.execute("SAVEPOINT distlock_empty; SELECT 1 / (txid_current_if_assigned() IS NULL)::int; COMMIT");
+            statement.execute("SAVEPOINT distlock_empty; SELECT 1 / (txid_current_if_assigned() IS NULL)::int"
+                    + ReplicaCheck.ROUTED_AS_WRITE + "; COMMIT");
             return true;
         } catch (SQLException e) {
             if (!DIVISION_BY_ZERO.equals(e.getSQLState()) || isIdle()) {

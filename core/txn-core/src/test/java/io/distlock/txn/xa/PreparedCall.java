@@ -35,13 +35,17 @@ final class PreparedCall {
         return run(participant, url, sql, Vote.PREPARED);
     }
 
-    static BranchId run(XaParticipant participant, String url, String sql, Vote expected) throws Exception {
-        ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
-        Transaction call = new SubordinateTransaction(
+    static Transaction begin(XaParticipant participant, ScheduledExecutorService threads) {
+        return new SubordinateTransaction(
                 CALL,
                 TransactionOptions.of("call").withTimeout(TestTimeout.NEVER),
                 new ParticipantCalls(List.of(participant), threads, threads, TestTimeout.NEVER),
                 System::nanoTime);
+    }
+
+    static BranchId run(XaParticipant participant, String url, String sql, Vote expected) throws Exception {
+        ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+        Transaction call = begin(participant, threads);
         try (Connection connection = new UnpooledXaDataSource(DatabaseUrl.xaDataSource(url)).getConnection();
                 Statement statement = connection.createStatement()) {
             XAResource resource = ((UnpooledXaDataSource.XaLink) connection).xaResource();

@@ -4,6 +4,7 @@ import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SynchronousStandby;
 import io.distlock.txn.tcc.LocalTransactionException;
 import java.sql.Connection;
@@ -60,7 +61,8 @@ public final class ReplicationCheck {
                 return false;
             }
             try (Statement statement = DriverConnection.of(connection).createStatement();
-                    ResultSet row = statement.executeQuery("SELECT " + SynchronousStandby.IS_CONFIGURED)) {
+                    ResultSet row = statement.executeQuery(
+                            "SELECT " + SynchronousStandby.IS_CONFIGURED + ReplicaCheck.ROUTED_AS_WRITE)) {
                 boolean isConfigured = row.next() && row.getBoolean(1);
                 if (!connection.getAutoCommit()) {
                     connection.rollback(); // the pool has not seen the query

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.DriverConnection;
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SynchronousStandby;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -24,7 +25,7 @@ record WriteSettings(@Nullable String role, boolean commitsDurably) {
 
     static WriteSettings of(Connection connection) throws SQLException {
         return switch (DatabaseProduct.of(connection)) {
-            case POSTGRESQL -> query(connection, POSTGRES);
+            case POSTGRESQL -> query(connection, POSTGRES + ReplicaCheck.ROUTED_AS_WRITE);
             case MYSQL -> query(connection, "SELECT CURRENT_ROLE(), TRUE");
             default -> new WriteSettings(null, true);
         };

@@ -2,6 +2,7 @@ package io.distlock.txn.log.jdbc;
 
 import io.distlock.jdbc.AutoCommittedWrite;
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.jdbc.ReplicaCheck;
 import io.distlock.jdbc.SqlFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -156,8 +157,9 @@ final class StatementSource {
     }
 
     private boolean hasSynchronousStandby(Connection connection) throws SQLException {
-        try (PreparedStatement select =
-                        prepareTimed(connection, "SELECT current_setting('synchronous_standby_names')");
+        try (PreparedStatement select = prepareTimed(
+                        connection,
+                        "SELECT current_setting('synchronous_standby_names')" + ReplicaCheck.ROUTED_AS_WRITE);
                 ResultSet row = select.executeQuery()) {
             return row.next() && !row.getString(1).isEmpty();
         }
