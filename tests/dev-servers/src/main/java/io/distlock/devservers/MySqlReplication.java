@@ -70,6 +70,17 @@ final class MySqlReplication implements ReplicatedDatabase.Replication {
         Sql.execute(standby.dataSource(), "SET GLOBAL read_only = OFF");
     }
 
+    @Override
+    public void makePrimaryReadOnly() {
+        Sql.execute(primary.dataSource(), "SET GLOBAL super_read_only = ON");
+    }
+
+    /** A server that is to become a replica no longer waits for one. */
+    @Override
+    public void retirePrimary() {
+        Sql.execute(primary.dataSource(), "SET GLOBAL rpl_semi_sync_source_enabled = OFF");
+    }
+
     private static String status(DatabaseNode replica, String column) {
         return String.valueOf(
                 Sql.row(replica.dataSource(), "SHOW REPLICA STATUS").get(column));

@@ -54,4 +54,14 @@ final class PostgresReplication implements ReplicatedDatabase.Replication {
     public void promote(DatabaseNode standby) {
         Sql.execute(standby.dataSource(), "SELECT pg_promote(true, %d)".formatted(LIMIT.toSeconds()));
     }
+
+    @Override
+    public void makePrimaryReadOnly() {
+        Sql.execute(primary.dataSource(), "ALTER SYSTEM SET default_transaction_read_only = on");
+        Sql.execute(primary.dataSource(), "SELECT pg_reload_conf()");
+    }
+
+    /** Only a restart makes it a standby. Until then, the wait for its own standby keeps it from acknowledging a write. */
+    @Override
+    public void retirePrimary() {}
 }

@@ -32,6 +32,12 @@ public final class ReplicatedDatabase implements AutoCloseable {
 
         /** Applies what the standby has received, and lets it commit without a standby of its own. */
         void promote(DatabaseNode standby);
+
+        /** Makes the primary reject new writes, without closing its sessions. */
+        void makePrimaryReadOnly();
+
+        /** Gives the former primary the settings with which it keeps running. */
+        void retirePrimary();
     }
 
     private final Replication replication;
@@ -105,6 +111,18 @@ public final class ReplicatedDatabase implements AutoCloseable {
         cutReplication();
         replication.promote(standby);
         writable = standby;
+    }
+
+    /**
+     * A planned switchover: the primary becomes read-only, and the standby catches up and is promoted. New connections reach it, and existing
+     * ones stay with the former primary until {@link #crashPrimary}.
+     */
+    public void switchOver() {
+        replication.makePrimaryReadOnly();
+        awaitStandby();
+        promote();
+        replication.retirePrimary();
+        address.redirect(standby.host(), standby.port());
     }
 
     @Override

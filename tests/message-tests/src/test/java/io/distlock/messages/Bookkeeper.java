@@ -29,8 +29,14 @@ class Bookkeeper {
     static final String ACCOUNT = "account";
     static final List<String> SERVICES = List.of(ORDER, STOCK, ACCOUNT);
 
-    /** Orders with this key send no messages. */
+    /** Orders with this key or a lower one send no messages. */
     static final int SILENT_KEY = 0;
+
+    /** Runs in each service after the last write of an order. */
+    interface AfterWrite {
+
+        void reached(String service, Order order);
+    }
 
     /**
      * An order.
@@ -82,12 +88,14 @@ class Bookkeeper {
 
         private final JdbcClient jdbc;
         private final TransactionalMessages messages;
+        private final AfterWrite afterWrite;
         private final String service;
         private final String topic;
 
-        Books(JdbcClient jdbc, TransactionalMessages messages, Environment environment) {
+        Books(JdbcClient jdbc, TransactionalMessages messages, AfterWrite afterWrite, Environment environment) {
             this.jdbc = jdbc;
             this.messages = messages;
+            this.afterWrite = afterWrite;
             this.service = environment.getRequiredProperty("spring.application.name");
             this.topic = environment.getRequiredProperty("shop.topic");
         }
@@ -110,9 +118,10 @@ class Bookkeeper {
             jdbc.sql("INSERT INTO entry SELECT ?, id, version, ? FROM total WHERE id = ?")
                     .params(order.id(), order.amount(), order.key())
                     .update();
-            if (order.key() != SILENT_KEY) {
+            if (order.key() > SILENT_KEY) {
                 messages.send(KafkaMessage.of(topic, Integer.toString(order.key()), order.id()));
             }
+            afterWrite.reached(service, order);
         }
     }
 }

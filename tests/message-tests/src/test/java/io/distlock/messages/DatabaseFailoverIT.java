@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three services take orders while each of their databases fails over to a synchronous standby, which they reach before its promotion.
- * {@code -Dfaults.seed} selects the first schedule, and {@code -Dfaults.rounds} the number of schedules.
+ * {@code -Dfaults.seed} selects the first schedule, and {@code -Dfaults.rounds} the number of schedules. {@code -Dfaults.switchovers} adds
+ * that many schedules of planned switchovers.
  */
 @Tag("failover")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -49,8 +50,11 @@ class DatabaseFailoverIT {
 
     static Stream<FailoverSchedule> schedules() {
         long first = Long.getLong("faults.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("faults.rounds", 1))
-                .mapToObj(FailoverSchedule::of);
+        long end = first + Integer.getInteger("faults.rounds", 1);
+        return Stream.concat(
+                LongStream.range(first, end).mapToObj(FailoverSchedule::of),
+                LongStream.range(end, end + Integer.getInteger("faults.switchovers", 0))
+                        .mapToObj(FailoverSchedule::ofSwitchovers));
     }
 
     @ParameterizedTest

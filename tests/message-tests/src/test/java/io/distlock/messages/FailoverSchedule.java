@@ -5,6 +5,7 @@ import static io.distlock.messages.Bookkeeper.SERVICES;
 import static io.distlock.messages.Bookkeeper.SILENT_KEY;
 import static org.awaitility.Awaitility.await;
 
+import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.ReplicatedDatabase;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.TransactionId;
@@ -39,7 +40,9 @@ record FailoverSchedule(long seed, List<Step> steps) {
         CRASH,
         ISOLATION,
         /** The standby is cut off first, and an administrator ends the sessions that wait for it. Their commits are on the primary alone. */
-        ISOLATION_AFTER_STALL
+        ISOLATION_AFTER_STALL,
+        /** A planned switchover that leaves the sessions of the former primary open. A third order is between its last write and its vote. */
+        SWITCHOVER
     }
 
     /**
@@ -51,10 +54,18 @@ record FailoverSchedule(long seed, List<Step> steps) {
     record Step(String service, Failure failure, Point point, Duration pause) {}
 
     static FailoverSchedule of(long seed) {
+        return of(seed, List.of(Failure.CRASH, Failure.ISOLATION, Failure.ISOLATION_AFTER_STALL));
+    }
+
+    static FailoverSchedule ofSwitchovers(long seed) {
+        return of(seed, Collections.nCopies(SERVICES.size(), Failure.SWITCHOVER));
+    }
+
+    private static FailoverSchedule of(long seed, List<Failure> kinds) {
         Random random =
                 new Random(new SplittableRandom(seed).nextLong()); // Random alone starts alike for adjacent seeds
         List<String> services = shuffled(SERVICES, random);
-        List<Failure> failures = shuffled(List.of(Failure.values()), random);
+        List<Failure> failures = shuffled(kinds, random);
         return new FailoverSchedule(
                 seed,
                 IntStream.range(0, services.size())
@@ -100,6 +111,10 @@ record FailoverSchedule(long seed, List<Step> steps) {
                 pause(step);
                 database.isolatePrimary();
             }
+            case SWITCHOVER -> {
+                switchOver(shop, step, held);
+                return;
+            }
         }
         pause(step);
         database.routeToStandby();
@@ -109,6 +124,20 @@ record FailoverSchedule(long seed, List<Step> steps) {
             awaitCommitOnStandby(shop, shop.requests(step.service()), held);
         }
         database.promote();
+    }
+
+    private static void switchOver(ReplicatedShop shop, Step step, List<HeldOrder> voted) {
+        ReplicatedDatabase database = shop.database(step.service());
+        List<HeldOrder> held = new ArrayList<>(voted);
+        held.add(shop.holdBeforeVote("unvoted-" + step.service(), step.service()));
+        database.switchOver();
+        held.forEach(HeldOrder::release);
+        if (!DatabaseServer.isPostgres()) { // a former PostgreSQL primary waits for its standby until it stops
+            held.forEach(HeldOrder::awaitResponse);
+        }
+        pause(step);
+        database.crashPrimary();
+        held.forEach(HeldOrder::awaitResponse);
     }
 
     /** The called services ask for the decision as long as their branches are prepared. */

@@ -8,22 +8,36 @@ import io.distlock.txn.engine.ProtocolProbe;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An order that stops at one point of the protocol until the test releases it. Thread-safe. */
+/** An order that stops at one point of the protocol, or before the vote of one service, until the test releases it. Thread-safe. */
 final class HeldOrder implements ProtocolProbe {
 
-    private final Point point;
+    private final Bookkeeper.Order order;
+
+    /** A {@link Point}, or the name of the service after whose last write the order stops. */
+    private final Object stop;
+
     private final CompletableFuture<TransactionId> begun = new CompletableFuture<>();
     private final CompletableFuture<Void> held = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final CompletableFuture<ReplicatedShop.Response> response = new CompletableFuture<>();
     private volatile @Nullable Thread caller;
 
-    HeldOrder(Point point) {
-        this.point = point;
+    HeldOrder(Bookkeeper.Order order, Point point) {
+        this.order = order;
+        this.stop = point;
+    }
+
+    HeldOrder(Bookkeeper.Order order, String service) {
+        this.order = order;
+        this.stop = service;
+    }
+
+    String id() {
+        return order.id();
     }
 
     /** Places the order on the calling thread, by which its transaction is recognized. */
-    void place(ReplicatedShop shop, Bookkeeper.Order order) {
+    void place(ReplicatedShop shop) {
         caller = Thread.currentThread();
         response.complete(shop.place(order));
     }
@@ -32,7 +46,14 @@ final class HeldOrder implements ProtocolProbe {
     public void reached(Point reached, TransactionId transaction) {
         if (reached == Point.BEGUN && Thread.currentThread().equals(caller)) {
             begun.complete(transaction);
-        } else if (reached == point && begun.isDone() && transaction().equals(transaction)) {
+        } else if (reached.equals(stop) && begun.isDone() && transaction().equals(transaction)) {
+            held.complete(null);
+            released.join();
+        }
+    }
+
+    void wrote(String service, Bookkeeper.Order written) {
+        if (service.equals(stop) && written.equals(order)) {
             held.complete(null);
             released.join();
         }

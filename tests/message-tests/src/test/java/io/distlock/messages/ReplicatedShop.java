@@ -36,6 +36,8 @@ final class ReplicatedShop implements AutoCloseable {
 
     static final int KEYS = 10;
 
+    private static final int UNVOTED_KEY = Bookkeeper.SILENT_KEY - 1;
+
     private static final Logger log = LoggerFactory.getLogger(ReplicatedShop.class);
 
     /** What the caller of an order saw. */
@@ -101,12 +103,20 @@ final class ReplicatedShop implements AutoCloseable {
 
     /** Places an order on another thread, and returns when both called services have voted and it has stopped at the point. */
     HeldOrder hold(String id, int key, ProtocolProbe.Point point) {
-        HeldOrder held = new HeldOrder(point);
+        return hold(new HeldOrder(new Order(id, key, 1, ""), point));
+    }
+
+    /** Places an order without messages on another thread, and returns when it has stopped after its last write in the service. */
+    HeldOrder holdBeforeVote(String id, String service) {
+        return hold(new HeldOrder(new Order(id, UNVOTED_KEY, 1, ""), service));
+    }
+
+    private HeldOrder hold(HeldOrder held) {
         heldOrders.add(held);
-        Thread caller = new Thread(() -> held.place(this, new Order(id, key, 1, "")), id);
+        Thread caller = new Thread(() -> held.place(this), held.id());
         caller.setDaemon(true);
         caller.start();
-        assertThat(held.awaitHeld()).as("%s gets to %s", id, point).isTrue();
+        assertThat(held.awaitHeld()).as("%s is held", held.id()).isTrue();
         return held;
     }
 
@@ -156,7 +166,7 @@ final class ReplicatedShop implements AutoCloseable {
     /** The entries and messages of a service, for the orders whose ID has the prefix. */
     DeliveryOrder delivery(String service, String prefix) {
         Map<String, List<String>> committed = jdbc(service)
-                .sql("SELECT total_id, order_id FROM entry WHERE order_id LIKE ? AND total_id <> ? ORDER BY version")
+                .sql("SELECT total_id, order_id FROM entry WHERE order_id LIKE ? AND total_id > ? ORDER BY version")
                 .params(prefix + "%", Bookkeeper.SILENT_KEY)
                 .query((row, number) -> Map.entry(row.getString(1), row.getString(2)))
                 .list()
@@ -203,7 +213,7 @@ final class ReplicatedShop implements AutoCloseable {
                 .update();
         jdbc.sql("CREATE TABLE entry (order_id VARCHAR(60) PRIMARY KEY, total_id INT, version INT, amount INT)")
                 .update();
-        for (int key = 0; key < KEYS; key++) {
+        for (int key = UNVOTED_KEY; key < KEYS; key++) {
             jdbc.sql("INSERT INTO total VALUES (?, 0, 0)").param(key).update();
         }
     }
@@ -227,8 +237,10 @@ final class ReplicatedShop implements AutoCloseable {
                 return (point, transaction) -> heldOrders.forEach(held -> held.reached(point, transaction));
             }
         };
+        Bookkeeper.AfterWrite writes = (writer, order) -> heldOrders.forEach(held -> held.wrote(writer, order));
         return new SpringApplicationBuilder(Bookkeeper.class, ProtocolRequests.class)
                 .initializers(context -> context.getBeanFactory().registerSingleton("holds", holds))
+                .initializers(context -> context.getBeanFactory().registerSingleton("writes", writes))
                 .run(arguments.toArray(String[]::new));
     }
 

@@ -32,6 +32,20 @@ final class DetachingXaResource extends MySqlStatements {
             rollback(xid);
             return XA_RDONLY;
         }
-        return super.prepare(xid);
+        int vote = super.prepare(xid);
+        replica.afterPrepare(this, xid);
+        return vote;
+    }
+
+    @Override
+    public void commit(Xid xid, boolean onePhase) throws XAException {
+        super.commit(xid, onePhase);
+        replica.afterCompletion();
+    }
+
+    @Override
+    public void rollback(Xid xid) throws XAException {
+        super.rollback(xid);
+        replica.afterCompletion();
     }
 }

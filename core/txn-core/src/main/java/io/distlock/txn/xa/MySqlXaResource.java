@@ -65,7 +65,9 @@ final class MySqlXaResource extends DelegatingXaResource {
             throw (XAException) new XAException(XAException.XAER_RMFAIL).initCause(e);
         }
         isAttached = true;
-        return super.prepare(xid); // never XA_RDONLY on these servers; after a failure the connection is discarded
+        int vote = super.prepare(xid); // never XA_RDONLY on these servers; after a failure the connection is discarded
+        replica.afterPrepare(this, xid);
+        return vote;
     }
 
     @Override
@@ -82,6 +84,7 @@ final class MySqlXaResource extends DelegatingXaResource {
         } finally {
             restoreIdleTimeout();
         }
+        replica.afterCompletion();
     }
 
     @Override
@@ -91,6 +94,7 @@ final class MySqlXaResource extends DelegatingXaResource {
         } finally {
             restoreIdleTimeout();
         }
+        replica.afterCompletion();
     }
 
     private void restoreIdleTimeout() {

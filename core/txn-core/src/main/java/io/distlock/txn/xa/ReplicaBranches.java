@@ -6,11 +6,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 
 /**
- * Makes the branches of one MySQL or MariaDB connection read-only while it leads to a replica, so that they can vote without a prepare. A
- * replica would prepare a read, which recovery cannot tell from its copy of a branch of the primary, and whose locks stop the replication.
- * As thread-safe as the connection.
+ * Checks the role of the server for the branches of one MySQL or MariaDB connection, because a read-only server still prepares and completes
+ * branches. As thread-safe as the connection.
+ *
+ * <p>A switchover makes the primary read-only before its replica catches up, and can leave the connection open. A prepare, commit or rollback
+ * therefore counts only if the server is still writable afterwards. An earlier check could not tell, because the process may pause after it.
+ *
+ * <p>A branch that starts on a replica is read-only, so that it can vote without a prepare. A replica would prepare a read, which recovery
+ * cannot tell from its copy of a branch of the primary, and whose locks stop the replication.
  */
 final class ReplicaBranches {
 
@@ -18,13 +24,15 @@ final class ReplicaBranches {
 
     private boolean wasChecked;
     private boolean isReplica;
+    private boolean hasUnpreparedBranch;
 
     ReplicaBranches(Connection connection) {
         this.connection = connection;
     }
 
-    /** A connection to a primary is checked only once. */
+    /** Checks the role, unless the last check found a primary. */
     void beforeStart(int flags) throws XAException {
+        hasUnpreparedBranch = true;
         if (flags != XAResource.TMNOFLAGS || (wasChecked && !isReplica)) {
             return;
         }
@@ -41,8 +49,41 @@ final class ReplicaBranches {
         }
     }
 
+    /** Rolls the branch back and votes no if the server has become read-only. */
+    void afterPrepare(XAResource resource, Xid xid) throws XAException {
+        if (isDemoted()) {
+            resource.rollback(xid);
+            throw failure(XAException.XA_RBROLLBACK, "so a new primary may lack the branch");
+        }
+        hasUnpreparedBranch = false;
+    }
+
+    /** Fails after the commit or rollback of a prepared branch if the server has become read-only, so that the command is retried. */
+    void afterCompletion() throws XAException {
+        if (hasUnpreparedBranch) {
+            hasUnpreparedBranch = false; // the server itself rejects a one-phase commit
+        } else if (isDemoted()) {
+            throw failure(XAException.XAER_RMFAIL, "so the branch may still be prepared on a new primary");
+        }
+    }
+
     /** Whether the server rejects writes in the branch that was started last. */
     boolean isReadOnly() {
         return isReplica;
+    }
+
+    private boolean isDemoted() throws XAException {
+        try {
+            boolean isDemoted = ReplicaCheck.isReplica(connection);
+            wasChecked &= !isDemoted;
+            return isDemoted;
+        } catch (SQLException e) {
+            throw SqlXaResource.failure(XAException.XAER_RMFAIL, e);
+        }
+    }
+
+    private static XAException failure(int code, String consequence) {
+        return SqlXaResource.failure(
+                code, new SQLException("The server has become read-only, as in a switchover, " + consequence, "25006"));
     }
 }

@@ -89,7 +89,7 @@ final class ReplicaRule {
      */
     private XaListing listDurably(Predicate<Set<BranchId>> reliesOnAbsence) throws Exception {
         List<BranchId> earlier = List.copyOf(pending);
-        XaListing listing = sessions.list();
+        XaListing listing = sessions.list(listed -> reliesOnAbsence.test(listed.branchesOf(sessions.name())));
         if (listing.hasSynchronousStandby() && !listing.isFromReplica()) {
             if (!reliesOnAbsence.test(listing.branchesOf(sessions.name()))) {
                 return listing;

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
@@ -32,7 +33,8 @@ record XaListing(List<Xid> branches, boolean isFromReplica, boolean hasSynchrono
                 .collect(Collectors.toSet());
     }
 
-    static XaListing of(XaSource.Session session) throws XAException {
+    /** Lists the branches. The predicate tells whether the caller will rely on the absence of a branch from a listing. */
+    static XaListing of(XaSource.Session session, Predicate<XaListing> reliesOnAbsence) throws XAException {
         try {
             Connection connection = session instanceof XaSource.JdbcSession jdbc ? jdbc.connection() : null;
             if (connection != null && BranchScope.isPostgres(connection)) {
@@ -40,7 +42,14 @@ record XaListing(List<Xid> branches, boolean isFromReplica, boolean hasSynchrono
             }
             // Asked first, because a promotion between the two statements must not vouch for the listing.
             boolean isReplica = connection != null && ReplicaCheck.isReplica(connection);
-            return new XaListing(XaScan.list(session.resource()), isReplica, false);
+            XaListing listing = new XaListing(XaScan.list(session.resource()), isReplica, false);
+            // Asked again, because after a demotion in between, another session can have completed a branch on this
+            // server alone.
+            boolean isDemoted = connection != null
+                    && !isReplica
+                    && reliesOnAbsence.test(listing)
+                    && ReplicaCheck.isReplica(connection);
+            return isDemoted ? new XaListing(listing.branches(), true, false) : listing;
         } catch (SQLException e) {
             throw SqlXaResource.failure(XAException.XAER_RMFAIL, e);
         }

@@ -118,8 +118,13 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     /** Lists the prepared branches, and notes whether the server is a replica, because a promotion or demotion need not end a session. */
     XaListing list() throws Exception {
+        return list(listing -> false);
+    }
+
+    /** As {@link #list()}, for a caller that relies on the absence of a branch from the listings that the predicate accepts. */
+    XaListing list(Predicate<XaListing> reliesOnAbsence) throws Exception {
         return inSession(session -> {
-            XaListing listing = XaListing.of(session);
+            XaListing listing = XaListing.of(session, reliesOnAbsence);
             noteRole(session, listing.isFromReplica());
             return listing;
         });

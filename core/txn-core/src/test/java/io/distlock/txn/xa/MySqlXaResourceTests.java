@@ -42,8 +42,10 @@ class MySqlXaResourceTests {
                 .containsExactly(
                         "SET @distlock_wait_timeout = @@SESSION.wait_timeout, SESSION wait_timeout = 10",
                         "prepare",
+                        "role",
                         "commit",
-                        "SET SESSION wait_timeout = @distlock_wait_timeout");
+                        "SET SESSION wait_timeout = @distlock_wait_timeout",
+                        "role");
     }
 
     @Test
@@ -71,6 +73,10 @@ class MySqlXaResourceTests {
                 (proxy, method, arguments) -> method.getName().equals("getDatabaseProductName") ? "MySQL" : "8.4.0");
         Statement statement = fake(Statement.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "executeQuery" -> {
+                if (((String) arguments[0]).contains("@@read_only")) {
+                    driver.calls.add("role");
+                    yield row(false);
+                }
                 assertThat(arguments).containsExactly("SELECT @@xa_detach_on_prepare");
                 yield row(detachOnPrepare.call());
             }
