@@ -53,6 +53,7 @@ final class ReplicaRule {
      * @throws ReplicaException if the data source may be meant for a replica
      */
     List<Xid> list(Predicate<BranchId> inQuestion) throws Exception {
+        sessions.needPrimary();
         XaListing listing = listDurably(listed -> listed.stream().noneMatch(inQuestion));
         if (!listing.isFromReplica()) {
             return listing.branches();
@@ -66,6 +67,9 @@ final class ReplicaRule {
     /** Lists branches in order to complete them, or to learn that those of this process have ended. */
     List<Xid> listForRecovery() throws Exception {
         List<BranchId> awaited = List.copyOf(pending);
+        if (!awaited.isEmpty()) {
+            sessions.needPrimary();
+        }
         XaListing listing = listDurably(listed -> !listed.containsAll(awaited));
         if (!listing.isFromReplica()) {
             hasReported.set(false);

@@ -35,8 +35,8 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /** Behind a pooler, a session survives the restart that changes the location. */
     private static final long LOCATION_AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A session with a replica is replaced soon, because the address may lead to a new primary by then. */
-    private static final long REPLICA_SESSION_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPLICA_LIFETIME_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPLICA_LIFETIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** Ends a call to a server that has vanished without closing its connections. Applies unless the driver has its own timeout. */
     private static final int NETWORK_TIMEOUT_MILLIS = 20_000;
@@ -57,6 +57,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private volatile @Nullable String location;
     private volatile @Nullable List<String> initialGrants;
     private volatile long locatedNanos;
+    private volatile long primaryNeededNanos;
     private volatile boolean replica;
     private volatile boolean closed;
 
@@ -66,6 +67,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         this.options = options;
         this.nanoTime = nanoTime;
         this.permits = new Semaphore(options.sessionsMax());
+        this.primaryNeededNanos = nanoTime.getAsLong() - REPLICA_LIFETIME_MAX_NANOS;
     }
 
     /** A call in a session. */
@@ -145,6 +147,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
      * the branch prepared on the primary and stops the replication.
      */
     <T> T call(BranchId branch, Call<T> call) throws Exception {
+        needPrimary();
         Ending ending = new Ending();
         endings.put(branch, ending);
         try {
@@ -267,6 +270,21 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     /** Records that a branch has just been prepared, which only a primary does. */
     void reachedPrimary() {
         replica = false;
+        needPrimary();
+    }
+
+    /** Records that the data source is meant for a primary, which shortens the {@link #replicaLifetime}. */
+    void needPrimary() {
+        primaryNeededNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Returns how long a session is kept that has led to a replica since the given time. The address may lead to a new primary later, which
+     * gets less likely with the time since a primary was needed. A data source that is meant for a replica always has the maximum.
+     */
+    private long replicaLifetime(long sinceNanos) {
+        return Math.max(
+                REPLICA_LIFETIME_MIN_NANOS, Math.min(sinceNanos - primaryNeededNanos, REPLICA_LIFETIME_MAX_NANOS));
     }
 
     XAException replicaFailure() {
@@ -291,6 +309,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             onReplica.putIfAbsent(session, nanoTime.getAsLong());
         } else {
             onReplica.remove(session);
+            needPrimary();
         }
     }
 
@@ -340,7 +359,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private XaSource.Session take() throws Exception {
         for (Idle present = idle.poll(); present != null; present = idle.poll()) {
             Long since = onReplica.get(present.session());
-            if (since == null || nanoTime.getAsLong() - since < REPLICA_SESSION_NANOS) {
+            if (since == null || nanoTime.getAsLong() - since < replicaLifetime(since)) {
                 return present.session();
             }
             close(present.session());
@@ -391,10 +410,11 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     }
 
     private void close(XaSource.Session session) {
-        boolean ledToReplica = onReplica.remove(session) != null;
+        Long since = onReplica.remove(session);
+        boolean seeksPrimary = since != null && replicaLifetime(since) < REPLICA_LIFETIME_MAX_NANOS;
         try (session) {
-            if (ledToReplica && session instanceof JoinedPool.Session pooled) {
-                pooled.discard(); // its pool would hand it out again
+            if (seeksPrimary && session instanceof JoinedPool.Session pooled) {
+                pooled.discard(); // its pool would hand it out again; HikariCP logs a warning for this
             }
         } catch (Exception e) {
             log.debug("A session with '{}' did not close cleanly", name, e);

@@ -17,7 +17,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +34,8 @@ class XaFailoverIT {
     private final ReplicatedDatabase database = ReplicatedDatabase.synchronous();
     private final XaParticipant voter = PreparedCall.participant(database.jdbcUrl());
     private final XaParticipant other = PreparedCall.participant(database.jdbcUrl());
+    private final AtomicInteger logins = new AtomicInteger();
+    private final AtomicLong nanos = new AtomicLong();
 
     @AfterEach
     void close() {
@@ -137,14 +142,8 @@ class XaFailoverIT {
         BranchId branch = PreparedCall.prepare(voter, database.jdbcUrl(), "INSERT INTO entry VALUES (1)");
         AtomicReference<DataSource> address =
                 new AtomicReference<>(database.standby().dataSource());
-        try (HikariDataSource pool = new HikariDataSource();
-                XaParticipant pooled = new XaParticipant(
-                        "stock", JoinedPool.sessionsOf(pool::getConnection), XaOptions.defaults(), System::nanoTime)) {
-            pool.setMaximumPoolSize(1);
-            pool.setDataSource((DataSource) Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {DataSource.class},
-                    (proxy, method, arguments) -> Invocations.forward(address.get(), method, arguments)));
+        try (HikariDataSource pool = poolOf(address);
+                XaParticipant pooled = participantOf(pool)) {
             pooled.probe();
 
             address.set(database.writable().dataSource());
@@ -152,6 +151,58 @@ class XaFailoverIT {
             await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(() -> pooled.commit(branch));
         }
         assertThat(count("entry")).isOne();
+    }
+
+    @Test
+    void pooledSessionWithAReplicaIsReplacedOnlyWhileAPrimaryIsNeeded() throws Exception {
+        AtomicReference<DataSource> address =
+                new AtomicReference<>(database.standby().dataSource());
+        try (HikariDataSource pool = poolOf(address);
+                XaParticipant pooled = participantOf(pool)) {
+            recoverFor(Duration.ofMinutes(11), pooled);
+            assertThat(logins).as("logins of a pool for a replica").hasValue(1);
+
+            assertThatException().isThrownBy(() -> pooled.status(PreparedCall.CALL));
+            recoverFor(Duration.ofSeconds(10), pooled);
+            address.set(database.writable().dataSource());
+            recoverFor(Duration.ofSeconds(20), pooled);
+            assertThat(pooled.sessions().ledToReplica()).isFalse();
+
+            address.set(database.standby().dataSource());
+            database.writable().endSessions();
+            await().atMost(TestTimeout.LIMIT).ignoreExceptions().untilAsserted(pooled::probe);
+            int afterFailover = logins.get();
+            recoverFor(Duration.ofMinutes(20), pooled);
+            assertThat(logins).as("logins while a primary may return").hasValueGreaterThan(afterFailover);
+
+            int settled = logins.get();
+            recoverFor(Duration.ofMinutes(11), pooled);
+            assertThat(logins).as("logins after that").hasValue(settled);
+        }
+    }
+
+    private void recoverFor(Duration time, XaParticipant participant) throws Exception {
+        for (long end = nanos.get() + time.toNanos(); nanos.get() < end; ) {
+            nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+            assertThat(participant.inDoubt(10)).isEmpty();
+        }
+    }
+
+    private XaParticipant participantOf(DataSource pool) {
+        return new XaParticipant("stock", JoinedPool.sessionsOf(pool::getConnection), XaOptions.defaults(), nanos::get);
+    }
+
+    private HikariDataSource poolOf(AtomicReference<DataSource> address) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setMaximumPoolSize(1);
+        pool.setDataSource((DataSource) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getConnection")) {
+                        logins.incrementAndGet();
+                    }
+                    return Invocations.forward(address.get(), method, arguments);
+                }));
+        return pool;
     }
 
     private void execute(String sql) throws SQLException {
