@@ -103,21 +103,29 @@ final class ReplicatedShop implements AutoCloseable {
 
     /** Places an order on another thread, and returns when both called services have voted and it has stopped at the point. */
     HeldOrder hold(String id, int key, ProtocolProbe.Point point) {
-        return hold(new HeldOrder(new Order(id, key, 1, ""), point));
+        return hold(() -> new HeldOrder(new Order(id, key, 1, ""), point));
     }
 
     /** Places an order without messages on another thread, and returns when it has stopped after its last write in the service. */
     HeldOrder holdBeforeVote(String id, String service) {
-        return hold(new HeldOrder(new Order(id, UNVOTED_KEY, 1, ""), service));
+        return hold(() -> new HeldOrder(new Order(id, UNVOTED_KEY, 1, ""), service));
     }
 
-    private HeldOrder hold(HeldOrder held) {
+    /** Retries, because the initiator's lease can expire some seconds after a failover of its database, which rolls open orders back. */
+    private HeldOrder hold(Supplier<HeldOrder> order) {
+        return await("an order is held").atMost(TestTimeout.LIMIT).until(order::get, this::tryToHold);
+    }
+
+    private boolean tryToHold(HeldOrder held) {
         heldOrders.add(held);
         Thread caller = new Thread(() -> held.place(this), held.id());
         caller.setDaemon(true);
         caller.start();
-        assertThat(held.awaitHeld()).as("%s is held", held.id()).isTrue();
-        return held;
+        boolean isHeld = held.awaitHeld();
+        if (!isHeld) {
+            heldOrders.remove(held);
+        }
+        return isHeld;
     }
 
     /** By order ID. */
