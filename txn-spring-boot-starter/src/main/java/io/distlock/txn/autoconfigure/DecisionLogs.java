@@ -59,6 +59,13 @@ final class DecisionLogs {
                 .orElseGet(() -> all.factory(name).orElseThrow().create(process, timer));
     }
 
+    /** As {@link #create}, but does not run or wait for migrations. */
+    Created createEarly(String name, String process, ScheduledExecutorService timer) {
+        return !all.isBean(name) && all.factory(name).orElse(null) instanceof MigrationRecovery.LogFactory factory
+                ? factory.open(process)
+                : create(name, process, timer);
+    }
+
     private void requireKnown(String name) {
         if (all.names().contains(name)) {
             return;

@@ -13,11 +13,15 @@ import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.recovery.Recovery;
 import io.distlock.txn.recovery.RecoveryOptions;
 import io.distlock.txn.recovery.Resolver;
+import io.distlock.txn.spi.ForeignLogs;
 import io.distlock.txn.spi.TransactionParticipant;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -93,15 +97,7 @@ final class EngineAssembly {
             threads.close(properties.shutdownTimeout());
             throw e;
         }
-        ParticipantCalls calls = new ParticipantCalls(
-                participants,
-                threads::newCallPool,
-                threads.timer(),
-                properties.participants().timeout(),
-                properties.participants().parallelFrom());
-        EngineRuntime runtime =
-                new EngineRuntime(threads.timer(), System::nanoTime, InstantSource.system(), new SecureRandom());
-        EngineSetup setup = EngineSetup.of(created.log(), calls, runtime, options())
+        EngineSetup setup = setup(created, participants, threads)
                 .withListener(listeners(name, customizers))
                 .withProbe(probe(name, customizers));
         TransactionEngine engine = new TransactionEngine(setup);
@@ -117,7 +113,7 @@ final class EngineAssembly {
                 recovery,
                 new Resolver(setup),
                 created,
-                calls,
+                setup.calls(),
                 participants,
                 threads,
                 customizers,
@@ -140,6 +136,54 @@ final class EngineAssembly {
             return null;
         });
         return running;
+    }
+
+    /**
+     * Starts recovery for some resources, as an instance would that has no other participants and begins no transaction. It omits the
+     * application's listeners and customizers, which may depend on the migrations.
+     */
+    MigrationRecovery.Running recoverEarly(
+            String name, List<TransactionParticipant> resources, Optional<ForeignLogs> otherLogs) {
+        EngineThreads threads = new EngineThreads(name, properties.participants(), virtualThreads, List.of());
+        DecisionLogFactory.Created created;
+        try {
+            created = logs.createEarly(name, process, threads.timer());
+        } catch (RuntimeException e) {
+            threads.close(Duration.ZERO);
+            throw e;
+        }
+        EngineSetup setup = setup(created, resources, threads)
+                .withListener(new TransactionListeners(List.of(new TransactionLog(), history)));
+        // A pass can outlast the close. It must then skip the engine's transactions, because a log bean has one
+        // incarnation for both.
+        AtomicBoolean closed = new AtomicBoolean();
+        Recovery recovery =
+                new Recovery(setup, recoveryOptions(), transaction -> closed.get(), branch -> false, otherLogs);
+        recovery.start();
+        return new MigrationRecovery.Running(recovery, () -> {
+            closed.set(true);
+            recovery.close();
+            threads.rejectCalls();
+            try {
+                created.close().run();
+            } catch (RuntimeException e) {
+                log.warn("Decision log '{}' did not close cleanly", name, e);
+            }
+            threads.close(Duration.ZERO);
+        });
+    }
+
+    private EngineSetup setup(
+            DecisionLogFactory.Created created, List<TransactionParticipant> participants, EngineThreads threads) {
+        ParticipantCalls calls = new ParticipantCalls(
+                participants,
+                threads::newCallPool,
+                threads.timer(),
+                properties.participants().timeout(),
+                properties.participants().parallelFrom());
+        EngineRuntime runtime =
+                new EngineRuntime(threads.timer(), System::nanoTime, InstantSource.system(), new SecureRandom());
+        return EngineSetup.of(created.log(), calls, runtime, options());
     }
 
     /** Participants and the log may both lack their tables: one start tells all of it. */

@@ -186,7 +186,7 @@ public final class RunningEngine {
         return engine.reports().stream().map(TransactionReport::id);
     }
 
-    private static void waitWhile(BooleanSupplier busy, Duration patience) {
+    static void waitWhile(BooleanSupplier busy, Duration patience) {
         ReentrantLock lock = new ReentrantLock();
         Condition elapsed = lock.newCondition();
         long nanos = patience.toNanos();

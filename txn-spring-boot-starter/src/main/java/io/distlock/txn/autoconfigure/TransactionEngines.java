@@ -3,6 +3,8 @@ package io.distlock.txn.autoconfigure;
 import io.distlock.spring.EngineLifecycle;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.history.OutcomeHistory;
+import io.distlock.txn.spi.ForeignLogs;
+import io.distlock.txn.spi.TransactionParticipant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +78,11 @@ public final class TransactionEngines extends EngineLifecycle<RunningEngine> imp
     public void announce(String log) {
         assembly.logs().requireUsable(nameOf(log));
         announced.add(log);
+    }
+
+    /** Starts a recovery of the default log that needs no engine. */
+    MigrationRecovery.Running recoverEarly(List<TransactionParticipant> resources, Optional<ForeignLogs> otherLogs) {
+        return assembly.recoverEarly(nameOf(""), resources, otherLogs);
     }
 
     /** Fails the start, also where ahead-of-time processing has chosen the beans, before anything runs. */

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.xa.XaOptions;
 import io.distlock.txn.xa.XaParticipant;
@@ -14,7 +15,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 
 /** The XA resources of an application, by the names of their beans. Thread-safe. */
-public final class XaResources implements ParticipantSource {
+public final class XaResources implements ParticipantSource, MigrationRecovery.Resources {
 
     private static final int NAME_LENGTH_MAX = 64;
 
@@ -63,6 +64,11 @@ public final class XaResources implements ParticipantSource {
     @Override
     public Collection<XaParticipant> participants() {
         return beans().stream().map(XaResourceBean::participant).toList();
+    }
+
+    @Override
+    public Collection<XaParticipant> existing() {
+        return resources.values().stream().map(XaResourceBean::participant).toList();
     }
 
     /** All of them; makes those that were not needed yet. */

@@ -4,12 +4,16 @@ import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.autoconfigure.LogScope;
+import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.ServiceReachability;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.ServiceLogClient;
+import io.distlock.txn.spi.ForeignLogs;
+import io.distlock.txn.transport.CommandSender;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,11 +32,13 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.util.ClassUtils;
 
 /** Connects to the logs of the other services, and probes them so that a wrong address shows before a crash needs it. Thread-safe. */
 final class ServiceLogs
         implements HealthDetails,
                 ServiceReachability,
+                MigrationRecovery.OtherLogs,
                 ApplicationContextAware,
                 ApplicationListener<ContextRefreshedEvent>,
                 AutoCloseable {
@@ -45,6 +51,14 @@ final class ServiceLogs
 
     /** Services start in any order, so one that has never responded gets two minutes. */
     private static final int FAILURES_AT_STARTUP = 12;
+
+    /** The types of the beans that a request looks up at first use. */
+    private static final List<String> USED_BY_REQUESTS = List.of(
+            TargetAddresses.class.getName(),
+            OrderTracing.class.getName(),
+            CommandSender.class.getName(),
+            "org.springframework.cloud.client.discovery.DiscoveryClient",
+            "org.springframework.grpc.client.GrpcChannelFactory");
 
     private static final String NOT_CHECKED = "not checked yet";
     private static final String REACHABLE = "reachable";
@@ -77,6 +91,19 @@ final class ServiceLogs
     }
 
     ServiceLogClient client() {
+        return client;
+    }
+
+    @Override
+    public ForeignLogs connect() {
+        ApplicationContext beans = Objects.requireNonNull(context);
+        for (String type : USED_BY_REQUESTS) {
+            if (ClassUtils.isPresent(type, beans.getClassLoader())) {
+                // Skips a bean that depends on the migration.
+                var unused =
+                        beans.getBeansOfType(ClassUtils.resolveClassName(type, beans.getClassLoader()), false, false);
+            }
+        }
         return client;
     }
 

@@ -7,6 +7,7 @@ import io.distlock.spring.jdbc.ReservedPool;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.DecisionLogFactory;
 import io.distlock.txn.autoconfigure.DecisionLogFactory.Created;
+import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.MissingTables;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
@@ -16,6 +17,7 @@ import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.log.jdbc.JdbcDecisionLogOptions;
 import io.distlock.txn.log.jdbc.LogPlacement;
 import io.distlock.txn.remote.ServiceLogIds;
+import io.distlock.txn.spi.DecisionLog;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /** Makes logs in a database of the application. Thread-safe. */
-final class JdbcDecisionLogFactory implements DecisionLogFactory {
+final class JdbcDecisionLogFactory implements DecisionLogFactory, MigrationRecovery.LogFactory {
 
     private final LogDataSources dataSources;
     private final JdbcDecisionLogOptions options;
@@ -69,18 +71,11 @@ final class JdbcDecisionLogFactory implements DecisionLogFactory {
 
     @Override
     public Created create(String process, ScheduledExecutorService timer) {
-        DataSource dataSource = dataSources.prepare();
-        DataSource home = dataSources.forLog(dataSource);
+        DataSource dataSource = dataSources.prepare(true);
         Optional<ReservedPool> reserved = owner.flatMap(service -> dataSources.reserve(dataSource, options));
-        JdbcDecisionLog log = new LogPlacement(
-                        home,
-                        reserved.map(ReservedPool::dataSource).orElse(home),
-                        owner.map(ServiceLogIds::prefixOf).orElse(""))
-                .open(process, options);
-        Runnable close = () -> {
-            log.close();
-            reserved.ifPresent(ReservedPool::close);
-        };
+        Created opened = open(process, dataSource, reserved);
+        DecisionLog log = opened.log();
+        Runnable close = opened.close();
         String place = "a database that is not available yet";
         // The calling thread may have selected a tenant.
         try (DefaultRouteDataSource database = new DefaultRouteDataSource(dataSource)) {
@@ -102,6 +97,25 @@ final class JdbcDecisionLogFactory implements DecisionLogFactory {
             inUse.accept(dataSource);
         }
         return new Created(log, close, place);
+    }
+
+    @Override
+    public Created open(String process) {
+        DataSource dataSource = dataSources.prepare(false);
+        return open(process, dataSource, owner.flatMap(service -> dataSources.reserve(dataSource, options)));
+    }
+
+    private Created open(String process, DataSource dataSource, Optional<ReservedPool> reserved) {
+        DataSource home = dataSources.forLog(dataSource);
+        JdbcDecisionLog log = new LogPlacement(
+                        home,
+                        reserved.map(ReservedPool::dataSource).orElse(home),
+                        owner.map(ServiceLogIds::prefixOf).orElse(""))
+                .open(process, options);
+        return new Created(log, () -> {
+            log.close();
+            reserved.ifPresent(ReservedPool::close);
+        });
     }
 
     private static String product(DataSource dataSource) {

@@ -71,8 +71,8 @@ final class LogDataSources implements AutoCloseable {
                                 "Configure one, for example with spring.datasource.url; set distlock.txn.log.jdbc.url; or use another log."));
     }
 
-    /** Checks the DataSource and runs pending migrations. */
-    DataSource prepare() {
+    /** Checks the DataSource and, if requested, runs pending migrations. */
+    DataSource prepare(boolean migrate) {
         if (separate.isPresent()) {
             return separate.get().dataSource();
         }
@@ -81,7 +81,9 @@ final class LogDataSources implements AutoCloseable {
         if (kind.isVariable()) {
             problems.report(DatabaseProblem.VARIABLE_LOG, name, kind.description());
         }
-        DatabaseInitializers.run(beans);
+        if (migrate) {
+            DatabaseInitializers.run(beans);
+        }
         DataSource dataSource = unwrap(choice.get(name));
         if (kind.isVariable()) {
             pinned.computeIfAbsent(
