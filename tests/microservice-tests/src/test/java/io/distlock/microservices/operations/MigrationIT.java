@@ -11,8 +11,10 @@ import io.distlock.txn.spi.OnePhaseParticipant;
 import io.distlock.txn.spi.TransactionParticipant;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import jakarta.servlet.Filter;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -69,7 +71,6 @@ class MigrationIT {
         }
     }
 
-    /** Hibernate migrates while other threads cannot create beans, such as those of service discovery. */
     @Test
     void calledServiceNamesTheMissingInitiatorAndMigratesOnceItReturns(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext stock = start("stock", RecordingService.class, NO_RECOVERY);
@@ -221,6 +222,12 @@ class MigrationIT {
         @Bean
         PersistenceManagedTypes entities() {
             return PersistenceManagedTypes.of(Call.class.getName());
+        }
+
+        /** While the web server creates its filters, other threads cannot create beans, such as those of service discovery. */
+        @Bean
+        Filter authentication(EntityManagerFactory users) {
+            return (request, response, chain) -> chain.doFilter(request, response);
         }
     }
 
