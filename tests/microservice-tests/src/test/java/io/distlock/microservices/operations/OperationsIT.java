@@ -111,9 +111,11 @@ class OperationsIT {
         // An instance without the ledger acknowledges only the command for the other database.
         assertThat(shop.traffic()
                         .commands(Kind.COMMIT, STOCK)
-                        .filter(commit -> commit.receiver().release().hasLedger() && commit.request().succeeded())
+                        .filter(commit -> commit.receiver().release().hasLedger()
+                                && commit.request().succeeded())
                         .map(Exchange::transaction))
-                .containsAll(withoutTheLedger(Kind.COMMIT).map(Exchange::transaction).toList());
+                .containsAll(
+                        withoutTheLedger(Kind.COMMIT).map(Exchange::transaction).toList());
         shop.stop(shop.instanceOf(STOCK));
     }
 

@@ -19,8 +19,9 @@ public final class ArchivingWorker {
     private ArchivingWorker() {}
 
     public static void main(String[] properties) throws IOException {
-        ServiceWorker.main(Stream.concat(Stream.of(properties), Stream.of("spring.main.sources=" + Archive.class.getName()))
-                .toArray(String[]::new));
+        ServiceWorker.main(
+                Stream.concat(Stream.of(properties), Stream.of("spring.main.sources=" + Archive.class.getName()))
+                        .toArray(String[]::new));
     }
 
     @Import(Archiving.class)

@@ -209,7 +209,7 @@ class RollingServiceUpdate {
         }
 
         void launch(Version nextVersion) {
-Class<?> main = ServiceWorker.class;
+            Class<?> main = ServiceWorker.class;
             List<String> properties = new ArrayList<>(List.of(
                     "test.bare=true",
                     "test.peers="
@@ -240,7 +240,7 @@ Class<?> main = ServiceWorker.class;
                 // fingerprint.
                 properties.add("distlock.txn.messages.enabled=true");
                 if (equals(stock)) { // with two databases, its votes name each of them
-main = ArchivingWorker.class;
+                    main = ArchivingWorker.class;
                     properties.add("test.archive.jdbc-url=" + server.jdbcUrl("archive_db"));
                     properties.add("test.archive.minimum-idle=1");
                 }
@@ -255,11 +255,13 @@ main = ArchivingWorker.class;
             }
             if (DatabaseServer.isPostgres()) {
                 properties.add("spring.datasource.username=postgres");
+                properties.add("test.archive.username=postgres");
             }
             version = nextVersion;
             process = WorkerProcess.launch(
                     "%s-%s-%d".formatted(version.name().toLowerCase(Locale.ROOT).replace('_', '-'), name, ++instances),
-                    main, List.of(),
+                    main,
+                    List.of(),
                     properties.toArray(String[]::new));
         }
 
