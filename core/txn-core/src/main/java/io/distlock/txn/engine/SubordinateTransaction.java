@@ -159,7 +159,9 @@ public final class SubordinateTransaction implements AdoptingTransaction {
 
     @Override
     public synchronized BranchId enlist(String participant) {
-        BranchId name = new BranchId(id(), storeNumbers.apply(participant), branch.participant());
+        // With a name, the delivery needs a vote of its own, for which a full response has no room.
+        boolean isLast = numbers.count() + adopted >= DecisionRecord.BRANCHES_MAX - 1 && names.isEmpty();
+        BranchId name = isLast ? branch : new BranchId(id(), storeNumbers.apply(participant), branch.participant());
         BranchId enlisted = enlistBelow(parentFor(name), participant, numbers::next);
         names.put(enlisted, name);
         return enlisted;

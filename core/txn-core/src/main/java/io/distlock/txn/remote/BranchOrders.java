@@ -70,13 +70,20 @@ final class BranchOrders {
             return done(BranchOutcome.UNFINISHED);
         }
         List<BranchId> preparedHere = incomingCalls.takeForCommit(command.transaction(), command.branch());
-        if (!preparedHere.isEmpty()) { // recovery rolls back other deliveries in its next pass
-            return all(preparedHere, this::commit)
-                    .thenApply(ends -> outcome(ends, List.of()))
-                    .thenApply(outcome -> outcome == BranchOutcome.COMMITTED
-                            ? acknowledge(command, true, Stores.of(calls))
-                            : outcome);
+        if (preparedHere.isEmpty()) {
+            return commitListed(command);
         }
+        // Recovery rolls back other deliveries in its next pass.
+        return all(preparedHere, this::commit).thenCompose(ends -> {
+            BranchOutcome outcome = outcome(ends, List.of());
+            // A database that has no such branch also accepts the commit.
+            return outcome == BranchOutcome.COMMITTED && !trustsOwnVote(command, Stores.of(calls))
+                    ? commitListed(command)
+                    : done(outcome);
+        });
+    }
+
+    private CompletionStage<BranchOutcome> commitListed(BranchCommand command) {
         String delivery = BranchNumber.withoutStores(command.branch());
         return below(command, BranchNumber.parent(delivery), branches -> {
                     rollBackOtherDeliveries(delivery, branches);
@@ -127,18 +134,18 @@ final class BranchOrders {
         });
     }
 
-    /**
-     * Returns the response to a COMMIT for which nothing is left to do in the visited stores. The instance that voted has the stores of a sum,
-     * even if the keys of its routing have changed since. A data source, however, can have moved to another database.
-     */
+    /** Returns the response to a COMMIT for which nothing is left to do in the visited stores. */
     private BranchOutcome acknowledge(BranchCommand command, boolean found, Stores visited) {
-        boolean hasVoted = incomingCalls.hasVoted(command.transaction(), command.branch());
-        return hasVoted
-                        && BranchNumber.storesIn(command.branch())
+        return trustsOwnVote(command, visited) ? BranchOutcome.COMMITTED : evidence.outcome(command, found, visited);
+    }
+
+    /** The instance that voted has the stores of a sum, even if the keys of its routing have changed. A single database can have moved. */
+    private boolean trustsOwnVote(BranchCommand command, Stores stores) {
+        return incomingCalls.hasVoted(command.transaction(), command.branch())
+                && (BranchNumber.storesIn(command.branch())
                                 .map(Fingerprint::isSum)
                                 .orElse(true)
-                ? BranchOutcome.COMMITTED
-                : evidence.outcome(command, found || hasVoted, visited);
+                        || stores.absenceOf(command.branch()) != Stores.Absence.IS_OF_OTHER_STORES);
     }
 
     /** Returns the stores of a visit with their present identities, because reading a store can identify it. */
@@ -253,7 +260,8 @@ final class BranchOrders {
     private <R> CompletionStage<Visit<R>> below(
             BranchCommand command, String branch, Function<List<BranchId>, CompletionStage<List<R>>> action) {
         Stores stores = Stores.of(calls);
-        Stores named = stores.toVisit(command.branch());
+        Stores named =
+                stores.toVisit(command.branch(), incomingCalls.hasVoted(command.transaction(), command.branch()));
         Function<String, CompletionStage<BranchesBelow>> read = stores.areSeveral()
                 ? participant -> calls.belowUnlessSlow(participant, command.transaction(), branch)
                 : participant -> calls.below(participant, command.transaction(), branch);

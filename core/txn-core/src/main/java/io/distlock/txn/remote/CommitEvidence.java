@@ -49,12 +49,23 @@ final class CommitEvidence {
      * @param visited with the identities that they had then
      */
     BranchOutcome outcome(BranchCommand commit, boolean foundNow, Stores visited) {
-        return switch (visited.absenceOf(commit.branch())) {
-            case PROVES_END -> BranchOutcome.COMMITTED;
-            case PROVES_NOTHING ->
-                wasFound(commit, foundNow) ? BranchOutcome.COMMITTED : withoutEvidence(commit, visited);
-            case IS_OF_OTHER_STORES -> withoutItsStores(commit);
-        };
+        Stores.Absence absence = visited.absenceOf(commit.branch());
+        // Several stores have always been compared by name, and a wait would delay each repeated command.
+        if (absence == Stores.Absence.PROVES_END
+                || (absence == Stores.Absence.RESTS_ON_A_NAME
+                        && Stores.of(calls).areSeveral())) {
+            return BranchOutcome.COMMITTED;
+        }
+        boolean lacksStores = absence == Stores.Absence.IS_OF_OTHER_STORES;
+        // A branch that was found is in the vote's only store, whatever its identity. It proves nothing of the others
+        // in a sum.
+        boolean hasSum = BranchNumber.storesIn(commit.branch())
+                .filter(Fingerprint::isSum)
+                .isPresent();
+        if (!hasSum && wasFound(commit, foundNow)) {
+            return BranchOutcome.COMMITTED;
+        }
+        return lacksStores ? withoutItsStores(commit) : withoutEvidence(commit, visited);
     }
 
     private BranchOutcome withoutEvidence(BranchCommand commit, Stores visited) {

@@ -25,7 +25,9 @@ record Stores(List<Store> all) {
     enum Absence {
         /** The branches have ended: these are the stores that the vote names. */
         PROVES_END,
-        /** Nothing: the vote names no store, or a name that another store can have too. */
+        /** These have the name that the vote has, which a database on another server can have too. */
+        RESTS_ON_A_NAME,
+        /** Nothing: the vote does not identify its store. */
         PROVES_NOTHING,
         /** The vote names a store that is not among these, or not on a primary. */
         IS_OF_OTHER_STORES
@@ -71,8 +73,11 @@ record Stores(List<Store> all) {
         return filter(store -> selected.contains(store.participants()));
     }
 
-    /** Returns the stores in which a command for a number has to look. */
-    Stores toVisit(String number) {
+    /**
+     * Returns the stores in which a command for a number has to look. If it names an unknown database, it can still be one of these whose
+     * identity was out of date, here or in the voter. The voter and an instance with one database look for it, and others leave it to them.
+     */
+    Stores toVisit(String number, boolean hasVoted) {
         Optional<Fingerprint> fingerprint = BranchNumber.storesIn(number);
         if (fingerprint.isEmpty()) {
             return this;
@@ -82,7 +87,10 @@ record Stores(List<Store> all) {
             return named;
         }
         if (!fingerprint.get().isSum()) {
-            return filter(Store::isUnidentified); // the visit identifies them
+            Stores databases = filter(Store::hasOwnNumber);
+            return hasVoted || !databases.primaries().areSeveral()
+                    ? databases.primaries()
+                    : filter(Store::isUnidentified);
         }
         if (primaries().hasSum(fingerprint.get(), 0)) {
             return primaries();
@@ -103,10 +111,13 @@ record Stores(List<Store> all) {
             if (single.stream().anyMatch(Store::isReplica)) {
                 return Absence.IS_OF_OTHER_STORES;
             }
-            // A store check leaves the doubt to the command for its delivery.
-            return named.isSum() || single.stream().allMatch(store -> store.isUnique() && named.matches(store.hash()))
-                    ? Absence.PROVES_END
-                    : Absence.PROVES_NOTHING;
+            if (named.isSum()) { // a store check leaves any doubt to the command for its delivery
+                return Absence.PROVES_END;
+            }
+            if (!single.stream().allMatch(store -> named.matches(store.hash()))) {
+                return Absence.PROVES_NOTHING; // the voter had not reached its database yet
+            }
+            return single.stream().allMatch(Store::isUnique) ? Absence.PROVES_END : Absence.RESTS_ON_A_NAME;
         }
         // An earlier release includes replicas in its sums.
         return named.isSum() && (primaries().includeSum(named) || includeSum(named))

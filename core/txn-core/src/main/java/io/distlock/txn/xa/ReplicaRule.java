@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>An application can also have a data source that always leads to a replica. Nothing is prepared there, so it fails recovery only while
  * this process waits for the end of a branch. Thread-safe.
  */
-final class ReplicaRule {
+public final class ReplicaRule {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaRule.class);
 
@@ -31,6 +31,11 @@ final class ReplicaRule {
 
     ReplicaRule(XaSessions sessions) {
         this.sessions = sessions;
+    }
+
+    /** Tells a participant that its data source is meant for a primary, so that it keeps looking for one if it starts on a standby. */
+    public static void expectPrimary(XaParticipant participant) {
+        participant.sessions().needPrimary();
     }
 
     void prepared(BranchId branch) {
@@ -56,6 +61,9 @@ final class ReplicaRule {
         sessions.needPrimary();
         XaListing listing = listDurably(listed -> listed.stream().noneMatch(inQuestion));
         if (!listing.isFromReplica()) {
+            if (listing.branchesOf(sessions.name()).stream().noneMatch(inQuestion)) {
+                sessions.identify(); // the absence counts only in the database that the vote names
+            }
             return listing.branches();
         }
         if (pending.stream().anyMatch(inQuestion)) {

@@ -32,7 +32,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(XaSessions.class);
     private static final long LOOK_MILLIS = 100;
 
-    /** Behind a pooler, a session survives the restart that changes the location. */
+    /** Behind a pooler, a session survives the restart or move that changes the location and the scope. */
     private static final long LOCATION_AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long REPLICA_LIFETIME_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -129,6 +129,16 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
             XaListing listing = XaListing.of(session, reliesOnAbsence);
             noteRole(session, listing.isFromReplica());
             return listing;
+        });
+    }
+
+    /** Reads the {@link #scope} again, because a pooler can move a session to another database. */
+    void identify() throws Exception {
+        var unused = inSession(session -> {
+            if (session instanceof XaSource.JdbcSession jdbc) {
+                scope = BranchScope.of(jdbc.connection());
+            }
+            return session;
         });
     }
 
@@ -252,7 +262,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         List.copyOf(idle).stream().filter(filter).filter(idle::remove).forEach(each -> close(each.session()));
     }
 
-    /** Returns the {@link BranchScope} of the newest session. Empty before the first session, and for resources other than databases. */
+    /** Returns the {@link BranchScope} that was read last. Empty before the first session, and for resources other than databases. */
     String scope() {
         return scope;
     }
@@ -280,7 +290,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     /**
      * Returns how long a session is kept that has led to a replica since the given time. The address may lead to a new primary later, which
-     * gets less likely with the time since a primary was needed. A data source that is meant for a replica always has the maximum.
+     * gets less likely with the time since a primary was needed. A data source for a replica has the maximum, unless commands visit it.
      */
     private long replicaLifetime(long sinceNanos) {
         return Math.max(
@@ -340,6 +350,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
 
     private void locate(XaSource.Session session) throws SQLException {
         if (session instanceof XaSource.JdbcSession jdbc) {
+            scope = BranchScope.of(jdbc.connection());
             location = DatabaseInstanceId.of(jdbc.connection());
             locatedNanos = nanoTime.getAsLong();
         }
@@ -372,7 +383,7 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         try {
             if (session instanceof XaSource.JdbcSession jdbc) {
                 limitWaits(jdbc.connection());
-                scope = BranchScope.of(jdbc.connection());
+
                 if (initialGrants == null) {
                     initialGrants = MySqlGrants.list(jdbc.connection());
                 }

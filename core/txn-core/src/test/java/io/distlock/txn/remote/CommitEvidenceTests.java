@@ -215,7 +215,7 @@ class CommitEvidenceTests {
 
     private static boolean include(Fingerprint fingerprint, String... identities) {
         String number = BranchNumber.withStores("1.7", fingerprint);
-        return stores(identities).toVisit(number).absenceOf(number) == Stores.Absence.PROVES_END;
+        return stores(identities).toVisit(number, false).absenceOf(number) == Stores.Absence.PROVES_END;
     }
 
     private static BranchCommand commit(String branch) {

@@ -15,6 +15,7 @@ import io.distlock.txn.engine.ReplicaException;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.remote.BranchCommand.Kind;
 import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.TransactionParticipant;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Votes that name the databases in which a call prepared, and the commands that follow them. */
 class NamedVoteTests {
@@ -128,6 +130,45 @@ class NamedVoteTests {
 
         assertThat(send(new BranchOrders(calls, incoming, nanos::get), Kind.COMMIT, number))
                 .isEqualTo(BranchOutcome.UNFINISHED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void branchThatIsFoundProvesAVoteWithAnOutdatedIdentity(boolean reachesVoter) {
+        RemoteBranches voter = instance(stock);
+        services.addresses.put("inventory", reachesVoter ? voter : instance(stock));
+        Transaction transaction = services.begin();
+        services.call(transaction, "inventory", voter, work -> work.enlist("stock"));
+        stock.database = "8/stock";
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
+
+        assertThat(services.sent).hasSize(1);
+        assertThat(stock.state.branches.values()).containsExactly(BranchStatus.COMMITTED);
+    }
+
+    @Test
+    void instanceWithSeveralDatabasesComparesThemByNameWithoutWaiting() {
+        stock.database = "stock";
+
+        assertThat(send(orders(stock, archive), Kind.COMMIT, numberOf("stock", DELIVERY, stock, archive)))
+                .isEqualTo(BranchOutcome.COMMITTED);
+    }
+
+    @Test
+    void nameDoesNotLowerTheLimitOfAResponse() {
+        RemoteBranches inventory = instance(stock, services.remote("payment"));
+        services.addresses.put("inventory", inventory);
+        services.addresses.put("payment", services.service("payment", calls(services.ledger), 22));
+        Transaction transaction = services.begin();
+        services.call(transaction, "inventory", inventory, work -> {
+            for (int i = 1; i < DecisionRecord.BRANCHES_MAX; i++) {
+                services.call(work, "payment", services.payment, payment -> payment.enlist("ledger"));
+            }
+            work.enlist("stock");
+        });
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
     }
 
     @Test
@@ -348,6 +389,17 @@ class NamedVoteTests {
         @Override
         public List<InDoubtBranch> inDoubt(int limit) {
             return reach().inDoubt(limit);
+        }
+
+        /** Includes the branches that it has committed, as an XA participant remembers its own. */
+        @Override
+        public BranchesBelow below(TransactionId transaction, String branch) {
+            var unused = inDoubt(1);
+            return new BranchesBelow(
+                    state.branches.keySet().stream()
+                            .filter(one -> one.transaction().equals(transaction) && one.isBelow(branch))
+                            .toList(),
+                    false);
         }
 
         private FakeParticipant reach() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.BranchId;
@@ -95,6 +96,23 @@ class PostgresListingIT {
                     .hasValueSatisfying(identity -> assertThat(identity).matches("stock@-?\\d+/postgres"))
                     .isEqualTo(otherRole.storeIdentity())
                     .isNotEqualTo(otherDatabase.storeIdentity());
+        }
+    }
+
+    /** A revoked function changes the identity within a session, as a pooler does when it moves to another server. */
+    @Test
+    void absenceOfABranchComesWithTheCurrentIdentity() throws Exception {
+        postgres.createDatabase("moving");
+        try (XaParticipant participant = participant("successor", "moving")) {
+            participant.probe();
+            XaDatabase.execute(
+                    DatabaseUrl.dataSource(postgres.jdbcUrl("moving")),
+                    "REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC");
+
+            assertThat(participant.below(PreparedCall.CALL.transaction(), "1.7").branches())
+                    .isEmpty();
+
+            assertThat(participant.storeIdentity()).contains("stock@moving");
         }
     }
 

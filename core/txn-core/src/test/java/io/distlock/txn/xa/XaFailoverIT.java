@@ -154,6 +154,22 @@ class XaFailoverIT {
     }
 
     @Test
+    void dataSourceThatIsMeantForThePrimaryFindsItAfterStartingOnTheStandby() throws Exception {
+        AtomicReference<DataSource> address =
+                new AtomicReference<>(database.standby().dataSource());
+        try (HikariDataSource pool = poolOf(address);
+                XaParticipant pooled = participantOf(pool)) {
+            ReplicaRule.expectPrimary(pooled);
+            recoverFor(Duration.ofSeconds(10), pooled);
+
+            address.set(database.writable().dataSource());
+            recoverFor(Duration.ofSeconds(20), pooled);
+
+            assertThat(pooled.sessions().ledToReplica()).isFalse();
+        }
+    }
+
+    @Test
     void pooledSessionWithAReplicaIsReplacedOnlyWhileAPrimaryIsNeeded() throws Exception {
         AtomicReference<DataSource> address =
                 new AtomicReference<>(database.standby().dataSource());

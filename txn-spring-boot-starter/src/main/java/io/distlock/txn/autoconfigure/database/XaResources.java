@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.ParticipantSource;
+import io.distlock.txn.xa.ReplicaRule;
 import io.distlock.txn.xa.XaOptions;
 import io.distlock.txn.xa.XaParticipant;
 import io.distlock.txn.xa.XaSource;
@@ -63,7 +64,12 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
 
     @Override
     public Collection<XaParticipant> participants() {
-        return beans().stream().map(XaResourceBean::participant).toList();
+        List<XaParticipant> all =
+                beans().stream().map(XaResourceBean::participant).toList();
+        if (all.size() == 1) { // of several, any can be meant for a replica
+            ReplicaRule.expectPrimary(all.get(0));
+        }
+        return all;
     }
 
     @Override

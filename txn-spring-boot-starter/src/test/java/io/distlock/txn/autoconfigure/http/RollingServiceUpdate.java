@@ -127,9 +127,7 @@ class RollingServiceUpdate {
                                 .filter(initiator -> !initiator.equals(stock))
                                 .count()
                 : 0;
-        assertThat((long) server.preparedTransactions())
-                .as("branches to recover")
-                .isEqualTo(8 + inArchive);
+        assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(8 + inArchive);
         services.forEach(service -> service.address.way = Gateway.STRAIGHT);
 
         awaitOutcomes();
