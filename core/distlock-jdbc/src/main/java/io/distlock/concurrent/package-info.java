@@ -1,5 +1,5 @@
 /**
- * Blocking waits that are safe on threads which hold locks or transactions.
+ * Background threads, and blocking waits that are safe on threads which hold locks or transactions.
  *
  * <p>Internal: all of it may change.
  */

@@ -1,29 +1,27 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties.Participants;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
-/** The threads of one engine: a timer, and bounded pools for calls that block. Idle pools have no threads. Thread-safe. */
+/** The threads of one engine: a timer, and bounded executors for calls that block, which share threads that start with demand. Thread-safe. */
 final class EngineThreads {
 
     private static final int TIMER_THREADS = 2;
-    private static final int IDLE_SECONDS = 30;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Participants settings;
     private final List<TransactionEngineCustomizer> customizers;
     private final ScheduledThreadPoolExecutor timer;
-    private final ThreadFactory callThreads;
+    private final ExecutorService callThreads;
     private final List<ExecutorService> pools = new CopyOnWriteArrayList<>();
     private final ExecutorService calls;
 
@@ -38,9 +36,11 @@ final class EngineThreads {
                 TIMER_THREADS, DaemonThreads.numbered("distlock-txn-%s-timer-".formatted(log)));
         timer.setRemoveOnCancelPolicy(true);
         String prefix = "distlock-txn-%s-call-".formatted(log);
-        this.callThreads = virtual
-                ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory()
-                : DaemonThreads.numbered(prefix);
+        this.callThreads = BoundedExecutor.onDemand(
+                virtual
+                        ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory()
+                        : DaemonThreads.numbered(prefix),
+                IDLE_TIMEOUT);
         this.calls = newCallPool();
     }
 
@@ -54,27 +54,20 @@ final class EngineThreads {
         return calls;
     }
 
-    /** Creates a pool that is closed together with the others. */
+    /** Creates an executor with its own limit and queue, which is closed together with the others. */
     ExecutorService newCallPool() {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        settings.threads(),
-                        settings.threads(),
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(settings.queueSize()),
-                        callThreads) {
+        ExecutorService pool = new BoundedExecutor(callThreads, settings.threads(), settings.queueSize()) {
 
-                    @Override
-                    public void execute(Runnable call) {
-                        Runnable task = call;
-                        for (TransactionEngineCustomizer customizer : customizers) {
-                            task = customizer.handOver(task);
-                        }
-                        super.execute(task);
-                    }
-                };
-        pool.allowCoreThreadTimeOut(true);
+            @Override
+            public void execute(Runnable call) {
+                Runnable task = call;
+                for (TransactionEngineCustomizer customizer : customizers) {
+                    task = customizer.handOver(task);
+                }
+                super.execute(task);
+            }
+        };
+
         pools.add(pool);
         return pool;
     }
@@ -87,6 +80,7 @@ final class EngineThreads {
     /** Stops the threads, and waits up to the timeout for the interrupted calls. */
     void close(Duration timeout) {
         pools.forEach(ExecutorService::shutdownNow);
+        callThreads.shutdownNow();
         timer.shutdownNow();
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {

@@ -221,6 +221,9 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public CompletionStage<List<InDoubtBranch>> inDoubt(String participant, int limit) {
+        if (participants.containsKey(participant) && branchStore(participant) instanceof ServiceStore) {
+            return CompletableFuture.completedFuture(List.of());
+        }
         return call(stores.threadsOf(participant), "branches in doubt of " + participant, () -> of(participant)
                 .inDoubt(limit));
     }

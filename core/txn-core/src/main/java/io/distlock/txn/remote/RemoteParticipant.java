@@ -4,6 +4,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.ParticipantNames;
+import io.distlock.txn.engine.ServiceStore;
 import io.distlock.txn.remote.BranchCommand.Kind;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.BranchesBelow;
@@ -104,6 +105,11 @@ public final class RemoteParticipant implements TransactionParticipant {
     @Override
     public List<InDoubtBranch> inDoubt(int limit) {
         return List.of();
+    }
+
+    @Override
+    public Object branchStore() {
+        return new ServiceStore(target);
     }
 
     /** None: what is below its branches is in the other service. */

@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionId;
+import io.distlock.txn.engine.ParticipantCalls;
 import io.distlock.txn.spi.BranchStatus;
 import io.distlock.txn.spi.HeuristicException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +30,16 @@ class RemoteParticipantTests {
 
     private final Clocks clocks = new Clocks();
     private final List<RemoteCalls.Order> orders = new ArrayList<>();
+
+    @Test
+    void recoveryNeedsNoThreadForAnotherService() {
+        ScheduledExecutorService none = Executors.newSingleThreadScheduledExecutor();
+        none.shutdown();
+        ParticipantCalls calls =
+                new ParticipantCalls(List.of(answering(BranchOutcome.UNKNOWN)), none, none, Duration.ofHours(1));
+
+        assertThat(calls.inDoubt("http:inventory", 10)).isCompletedWithValue(List.of());
+    }
 
     @Test
     void ordersAreWhatTheOtherSideReads() throws Exception {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.autoconfigure.HealthDetails;
@@ -22,7 +23,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +69,12 @@ final class ServiceLogs
 
     private final RemoteCalls calls;
     private final ServiceLogClient client;
-    private final ScheduledThreadPoolExecutor threads;
+    private final ThreadFactory threadFactory = DaemonThreads.numbered("distlock-txn-service-log-");
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threadFactory);
+
+    /** Each service has at most one probe and one request of recovery in flight. */
+    private final ExecutorService threads = BoundedExecutor.onDemand(threadFactory, PROBE_INTERVAL);
+
     private final Map<String, String> reachability = new ConcurrentSkipListMap<>();
     private final AtomicBoolean probing = new AtomicBoolean();
     private volatile @Nullable ApplicationContext context;
@@ -79,11 +88,6 @@ final class ServiceLogs
                     String.valueOf(e.getMessage()), "Change distlock.txn.http.service of one of them.");
         }
 
-        // each service has at most one probe and one request of recovery in flight
-        this.threads = new ScheduledThreadPoolExecutor(
-                2 * services.runtimes().size() + 1, DaemonThreads.numbered("distlock-txn-service-log-"));
-        threads.setKeepAliveTime(1, TimeUnit.MINUTES);
-        threads.allowCoreThreadTimeOut(true);
         if (scope == LogScope.SERVICE) {
             services.runtimes().keySet().forEach(service -> reachability.put(service, NOT_CHECKED));
             reachability.keySet().removeIf(self::equalsIgnoreCase);
@@ -133,17 +137,23 @@ final class ServiceLogs
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext().equals(context) && probing.compareAndSet(false, true)) {
-            reachability.keySet().forEach(service -> probe(service, FAILURES_AT_STARTUP));
+            // Later probes are spread over the interval, so that they can share a thread.
+            Duration pause = Duration.ZERO;
+            for (String service : reachability.keySet()) {
+                pause = pause.plus(PROBE_INTERVAL.dividedBy(reachability.size()));
+                probe(service, FAILURES_AT_STARTUP, pause);
+            }
         }
     }
 
     @Override
     public void close() {
+        timer.shutdownNow();
         threads.shutdownNow();
     }
 
-    /** @param failuresLeft how many more failures lead to the warning */
-    private void probe(String service, int failuresLeft) {
+    /** Probes now and after the pause, and warns after that many more failures. */
+    private void probe(String service, int failuresLeft, Duration pause) {
         var unused = client.probe(service).whenComplete((id, failure) -> {
             String cause =
                     failure == null ? "" : OutsideText.of(Objects.requireNonNullElse(failure.getCause(), failure));
@@ -154,10 +164,13 @@ final class ServiceLogs
                         service,
                         cause);
             }
-            var unusedNext = threads.schedule(
-                    () -> probe(service, failure == null ? FAILURES_BEFORE_WARNING : Math.max(0, failuresLeft - 1)),
-                    PROBE_INTERVAL.toSeconds(),
-                    TimeUnit.SECONDS);
+            var unusedNext = timer.schedule(
+                    () -> probe(
+                            service,
+                            failure == null ? FAILURES_BEFORE_WARNING : Math.max(0, failuresLeft - 1),
+                            PROBE_INTERVAL),
+                    pause.toNanos(),
+                    TimeUnit.NANOSECONDS);
         });
     }
 

@@ -8,6 +8,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,8 +33,8 @@ public final class TargetClients implements AutoCloseable {
     private final @Nullable String bundleOfClients;
     private final Optional<ReloadingSslBundle> sharedBundle;
     private final Problems problems;
-    private final Map<String, Connections> blockingClients = new ConcurrentHashMap<>();
-    private final Map<String, Connections> proxiedClients = new ConcurrentHashMap<>();
+    private final Map<Settings, Connections> blockingClients = new ConcurrentHashMap<>();
+    private final Map<Settings, Connections> proxiedClients = new ConcurrentHashMap<>();
     private final ExecutorService waiters =
             Executors.newCachedThreadPool(DaemonThreads.numbered("distlock-txn-response-")); // one for each open call
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
@@ -118,12 +119,13 @@ public final class TargetClients implements AutoCloseable {
      * Replaces a client whose bundle or proxy is outdated. Closing it could fail a command that is about to use it. Instead, the JDK ends
      * its thread and connections once it is unreachable and its requests have completed.
      */
-    private BlockingClient client(Map<String, Connections> clients, HttpTarget target, ProxySelector proxy) {
-        Connections known = clients.get(target.name());
+    private BlockingClient client(Map<Settings, Connections> clients, HttpTarget target, ProxySelector proxy) {
+        Settings settings = new Settings(target.connectTimeout(), target.sslBundle());
+        Connections known = clients.get(settings);
         if (known != null && known.match(bundleOfCommands(target), proxy)) {
             return known.client();
         }
-        return clients.compute(target.name(), (name, former) -> {
+        return clients.compute(settings, (key, former) -> {
                     Optional<SslBundle> bundle = bundleOfCommands(target);
                     return former != null && former.match(bundle, proxy)
                             ? former
@@ -188,6 +190,9 @@ public final class TargetClients implements AutoCloseable {
                         .formatted(target.name(), bundle),
                 "Define it under spring.ssl.bundle, or correct the name.");
     }
+
+    /** Services with equal settings share a client, because each client has a thread. */
+    private record Settings(Duration connectTimeout, Optional<String> sslBundle) {}
 
     private record Connections(Optional<SslBundle> bundle, ProxySelector proxy, BlockingClient client) {
 

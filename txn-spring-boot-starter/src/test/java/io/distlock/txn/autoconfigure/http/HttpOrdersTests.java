@@ -60,6 +60,19 @@ class HttpOrdersTests {
     }
 
     @Test
+    void servicesWithEqualSettingsShareAClientAndItsThread() {
+        BlockingClient ofStock = clients.blocking(target("stock", Duration.ofSeconds(1)));
+
+        assertThat(clients.blocking(target("account", Duration.ofSeconds(1)))).isSameAs(ofStock);
+        assertThat(clients.blocking(target("distant", Duration.ofSeconds(5)))).isNotSameAs(ofStock);
+    }
+
+    private static HttpTarget target(String name, Duration connectTimeout) {
+        return new HttpTarget(
+                name, URI.create("http://127.0.0.1"), connectTimeout, null, connectTimeout, Optional.empty(), false);
+    }
+
+    @Test
     void instanceThatTakesNoConnectionIsPassedOver() {
         addresses.addAll(List.of(dead, URI.create(living.url())));
 

@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -38,11 +39,13 @@ record JdbcRuntime(
         List<ExecutorService> owned) {
 
     private static final String THREAD_NAME = "distlock-txn-jdbc";
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Real time, and daemon threads of which those that run steps end when they are idle. */
     static JdbcRuntime system(JdbcDecisionLogOptions options) {
-        ExecutorService workers = pool("", options.threads(), options.queueSize());
-        return system(workers, List.of(workers));
+        ExecutorService pool = BoundedExecutor.onDemand(threads(""), IDLE_TIMEOUT);
+        ExecutorService workers = new BoundedExecutor(pool, options.threads(), options.queueSize());
+        return system(workers, List.of(workers, pool));
     }
 
     /** The same with steps on an executor that stays the caller's. */
@@ -64,7 +67,9 @@ record JdbcRuntime(
     }
 
     private static JdbcRuntime system(Executor workers, List<ExecutorService> ownedWorkers) {
-        ExecutorService heart = pool("-heart", 1, 1);
+        ThreadPoolExecutor heart = new ThreadPoolExecutor(
+                1, 1, IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS, new LinkedBlockingQueue<>(1), threads("-heart"));
+        heart.allowCoreThreadTimeOut(true);
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads("-timer"));
         timer.setRemoveOnCancelPolicy(true);
         List<ExecutorService> owned = new ArrayList<>(ownedWorkers);
@@ -78,13 +83,6 @@ record JdbcRuntime(
                 InstantSource.system(),
                 new SecureRandom(),
                 List.copyOf(owned));
-    }
-
-    private static ExecutorService pool(String name, int threads, int queueSize) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(queueSize), threads(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     private static ThreadFactory threads(String name) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.discovery;
 
+import io.distlock.concurrent.BoundedExecutor;
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.http.TargetInstances;
 import java.net.URI;
@@ -35,7 +36,8 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
     private final LongSupplier nanoTime;
     private final Map<String, KnownInstances> services = new ConcurrentHashMap<>();
     private final ThreadFactory threads = DaemonThreads.numbered("distlock-txn-discovery-");
-    private final ExecutorService lookups = Executors.newCachedThreadPool(threads); // bounded for each service
+    private final ExecutorService lookups =
+            BoundedExecutor.onDemand(threads, REFRESH_INTERVAL); // bounded for each service
     private volatile @Nullable ScheduledExecutorService timer;
 
     /** @param configured the base addresses of all targets */
@@ -59,14 +61,19 @@ final class RegisteredInstances implements TargetInstances, SmartLifecycle, Auto
     public void start() {
         ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
         timer = started;
+        started.execute(() -> refreshAll(started, Duration.ZERO));
         var unused = started.scheduleWithFixedDelay(
-                () -> {
-                    configured.forEach(this::instancesOf);
-                    services.values().forEach(KnownInstances::refresh); // includes independent services
-                },
-                0,
-                REFRESH_INTERVAL.toSeconds(),
-                TimeUnit.SECONDS);
+                () -> refreshAll(started, REFRESH_INTERVAL), 0, REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Spreads the lookups over a period, so that they can share a thread. */
+    private void refreshAll(ScheduledExecutorService scheduler, Duration period) {
+        configured.forEach(this::instancesOf);
+        List<KnownInstances> all = List.copyOf(services.values()); // includes independent services
+        for (int i = 0; i < all.size(); i++) {
+            var unused = scheduler.schedule(
+                    all.get(i)::refresh, period.toNanos() * (i + 1) / all.size(), TimeUnit.NANOSECONDS);
+        }
     }
 
     @Override
