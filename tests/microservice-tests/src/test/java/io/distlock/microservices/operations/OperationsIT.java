@@ -113,9 +113,10 @@ class OperationsIT {
                         .commands(Kind.COMMIT, STOCK)
                         .filter(commit -> commit.receiver().release().hasLedger()
                                 && commit.request().succeeded())
-                        .map(Exchange::transaction))
-                .containsAll(
-                        withoutTheLedger(Kind.COMMIT).map(Exchange::transaction).toList());
+                        .map(commit -> commit.request().transaction()))
+                .containsAll(withoutTheLedger(Kind.COMMIT)
+                        .map(commit -> commit.request().transaction())
+                        .toList());
         shop.stop(shop.instanceOf(STOCK));
     }
 
