@@ -143,9 +143,9 @@ public final class MigrationRecovery implements BeanPostProcessor, TransactionEn
                         left.size(),
                         causes.apply(branch)
                                 .orElse(
-                                        "Its transaction is still running, or is decided in a log that this service does not read at startup."
-                                                + " Recovery continues. If the branch stays, start the previous release, and see its"
-                                                + " transactions endpoint.")));
+                                        "The log has no decision: its transaction is still running, or its rollback cannot reach this"
+ + " service during startup. Recovery rolls it back after distlock.txn.recovery.patience."
+ + " To release it sooner, start the previous release.")));
     }
 
     /** Returns a lookup of the cause that keeps a branch prepared, with its remedy. */
