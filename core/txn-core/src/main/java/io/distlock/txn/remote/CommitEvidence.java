@@ -50,10 +50,7 @@ final class CommitEvidence {
      */
     BranchOutcome outcome(BranchCommand commit, boolean foundNow, Stores visited) {
         Stores.Absence absence = visited.absenceOf(commit.branch());
-        // Several stores have always been compared by name, and a wait would delay each repeated command.
-        if (absence == Stores.Absence.PROVES_END
-                || (absence == Stores.Absence.RESTS_ON_A_NAME
-                        && Stores.of(calls).areSeveral())) {
+        if (absence == Stores.Absence.PROVES_END) {
             return BranchOutcome.COMMITTED;
         }
         boolean lacksStores = absence == Stores.Absence.IS_OF_OTHER_STORES;

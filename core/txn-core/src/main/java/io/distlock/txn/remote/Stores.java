@@ -25,9 +25,7 @@ record Stores(List<Store> all) {
     enum Absence {
         /** The branches have ended: these are the stores that the vote names. */
         PROVES_END,
-        /** These have the name that the vote has, which a database on another server can have too. */
-        RESTS_ON_A_NAME,
-        /** Nothing: the vote does not identify its store. */
+        /** Nothing: the vote names no store, or a name that another store can have too. */
         PROVES_NOTHING,
         /** The vote names a store that is not among these, or not on a primary. */
         IS_OF_OTHER_STORES
@@ -111,13 +109,10 @@ record Stores(List<Store> all) {
             if (single.stream().anyMatch(Store::isReplica)) {
                 return Absence.IS_OF_OTHER_STORES;
             }
-            if (named.isSum()) { // a store check leaves any doubt to the command for its delivery
-                return Absence.PROVES_END;
-            }
-            if (!single.stream().allMatch(store -> named.matches(store.hash()))) {
-                return Absence.PROVES_NOTHING; // the voter had not reached its database yet
-            }
-            return single.stream().allMatch(Store::isUnique) ? Absence.PROVES_END : Absence.RESTS_ON_A_NAME;
+            // A store check leaves the doubt to the command for its delivery.
+            return named.isSum() || single.stream().allMatch(store -> store.isUnique() && named.matches(store.hash()))
+                    ? Absence.PROVES_END
+                    : Absence.PROVES_NOTHING;
         }
         // An earlier release includes replicas in its sums.
         return named.isSum() && (primaries().includeSum(named) || includeSum(named))

@@ -148,11 +148,11 @@ class NamedVoteTests {
     }
 
     @Test
-    void instanceWithSeveralDatabasesComparesThemByNameWithoutWaiting() {
+    void nameOfADatabaseIsNoEvidenceAlsoAmongSeveral() {
         stock.database = "stock";
 
         assertThat(send(orders(stock, archive), Kind.COMMIT, numberOf("stock", DELIVERY, stock, archive)))
-                .isEqualTo(BranchOutcome.COMMITTED);
+                .isEqualTo(BranchOutcome.UNFINISHED);
     }
 
     @Test
