@@ -39,7 +39,7 @@ final class EngineThreads {
         this.callThreads = BoundedExecutor.onDemand(
                 virtual
                         ? new VirtualThreadTaskExecutor(prefix).getVirtualThreadFactory()
-                        : DaemonThreads.numbered(prefix),
+                        : DaemonThreads.numbered(prefix).withoutThreadLocals(),
                 IDLE_TIMEOUT);
         this.calls = newCallPool();
     }

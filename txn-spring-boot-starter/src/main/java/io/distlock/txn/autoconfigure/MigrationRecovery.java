@@ -144,8 +144,8 @@ public final class MigrationRecovery implements BeanPostProcessor, TransactionEn
                         causes.apply(branch)
                                 .orElse(
                                         "The log has no decision: its transaction is still running, or its rollback cannot reach this"
- + " service during startup. Recovery rolls it back after distlock.txn.recovery.patience."
- + " To release it sooner, start the previous release.")));
+                                                + " service during startup. Recovery rolls it back after distlock.txn.recovery.patience."
+                                                + " To release it sooner, start the previous release.")));
     }
 
     /** Returns a lookup of the cause that keeps a branch prepared, with its remedy. */
