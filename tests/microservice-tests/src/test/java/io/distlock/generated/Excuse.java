@@ -60,8 +60,9 @@ enum Excuse {
             return true;
         }
         boolean isOnlyLocal = this == AUTO_COMMITTED || this == FAILED_METHOD || this == JPA_AFTER_JDBC;
+        boolean hasRolledBack = run.hasFailed() || (this == SHARED_ROLLBACK && mode.rollsBack());
         return (mode.isLocal() || !isOnlyLocal)
-                && (run.hasFailed() || !isRejection())
+                && (hasRolledBack || !isRejection())
                 && Stream.concat(run.get(Aspect.EXCEPTION).stream(), run.warnings().stream())
                         .anyMatch(message.asPredicate());
     }

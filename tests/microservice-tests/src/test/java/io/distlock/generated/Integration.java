@@ -5,6 +5,7 @@ import io.distlock.generated.Options.Client;
 import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
+import io.distlock.generated.Options.Phase;
 import io.distlock.generated.Options.Update;
 import io.distlock.generated.Options.View;
 import java.util.List;
@@ -55,6 +56,10 @@ enum Integration {
         if (step.is("updateRow") && position.isSuspendedBy(Manager.OWN_JPA, Manager.OWN_JDBC)) {
             return true;
         }
+        // As in one enclosing transaction, such a manager's rollback does not clear an open-in-view session.
+        if (step.rollsBack() && position.enter(step).isUnder(Manager.OWN_JPA) && !position.isUnder(View.NONE)) {
+            return true;
+        }
         // After-callbacks run later, when the route has been reset.
         if (step.hasAny(Listener.INSERTS_AFTER_COMMIT) && position.isIn("route")) {
             return true;
@@ -78,7 +83,7 @@ enum Integration {
         }
         // Such a manager joins the open transaction and leaves the callbacks to its end, which the enclosed model does
         // not.
-        if (step.hasAny(Listener.INSERTS_BEFORE_COMMIT, Listener.PERSISTS_BEFORE_COMMIT)
+        if (step.hasAny(Listener.INSERTS_BEFORE_COMMIT, Listener.PERSISTS_BEFORE_COMMIT, Phase.BEFORE_COMMIT)
                 && position.isUnder(Manager.OWN_JPA, Manager.OWN_JDBC)) {
             return true;
         }
