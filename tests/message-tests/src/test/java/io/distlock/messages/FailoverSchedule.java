@@ -160,10 +160,16 @@ record FailoverSchedule(long seed, List<Step> steps) {
                 .map(HeldOrder::transaction)
                 .collect(Collectors.toMap(transaction -> transaction, requests::refusedCommits));
         held.forEach(HeldOrder::release);
-        refusedBefore.forEach((transaction, before) -> await("COMMIT is tried on the standby")
-                .atMost(TestTimeout.LIMIT)
-                .until(() -> requests.refusedCommits(transaction) >= Math.max(COMMITS_MIN, before + COMMITS_ON_STANDBY)
-                        || (requests.commits(transaction) > 0 && !shop.hasDecision(transaction))));
+        for (HeldOrder order : held) {
+            TransactionId transaction = order.transaction();
+            int refusals = Math.max(COMMITS_MIN, refusedBefore.getOrDefault(transaction, 0) + COMMITS_ON_STANDBY);
+            // The order rolls back without any COMMIT if an earlier failover has cost the initiator its lease.
+            await("COMMIT is tried on the standby")
+                    .atMost(TestTimeout.LIMIT)
+                    .until(() -> requests.refusedCommits(transaction) >= refusals
+                            || ((requests.commits(transaction) > 0 || order.hasResponse())
+                                    && !shop.hasDecision(transaction)));
+        }
     }
 
     /** Lets the other orders run into the present state. No assertion depends on how far they get. */

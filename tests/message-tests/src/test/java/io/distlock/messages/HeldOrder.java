@@ -73,6 +73,10 @@ final class HeldOrder implements ProtocolProbe {
         released.complete(null);
     }
 
+    boolean hasResponse() {
+        return response.isDone();
+    }
+
     ReplicatedShop.Response awaitResponse() {
         await().atMost(TestTimeout.LIMIT).until(response::isDone);
         return response.join();
