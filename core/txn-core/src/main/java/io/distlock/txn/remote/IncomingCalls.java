@@ -7,6 +7,7 @@ import io.distlock.txn.engine.SubordinateTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,21 +22,32 @@ final class IncomingCalls {
     /** With more transactions than this, calls whose deadline has passed are forgotten: they can only roll back. */
     static final int SWEPT_FROM = 1_000;
 
+    private static final int ENDED_MAX = 10_000;
+
     private final ReplayWindow rolledBack;
     private final Map<TransactionId, List<SubordinateTransaction>> working = new HashMap<>();
     private final Map<TransactionId, List<Voted>> voted = new LinkedHashMap<>();
     private final int votedMax;
+
+    /** The numbers of the latest votes whose branches have ended, for commands that are repeated. */
+    private final Set<String> ended = new LinkedHashSet<>();
 
     /**
      * A delivery that has voted.
      *
      * @param numbers those of its votes for work in this service
      * @param deadlineNanos by when its transaction had to be decided
-     * @param prepared its branches in this service; without those that are taken
+     * @param branches its branches in this service
+     * @param prepared those of them that are not taken
      * @param chosen whether COMMIT has arrived for it, which excludes the other deliveries of its call
      */
     private record Voted(
-            String delivery, Set<String> numbers, long deadlineNanos, List<BranchId> prepared, boolean chosen) {
+            String delivery,
+            Set<String> numbers,
+            long deadlineNanos,
+            List<BranchId> branches,
+            List<BranchId> prepared,
+            boolean chosen) {
 
         boolean excludes(BranchId branch) {
             return chosen && branch.isBelow(BranchNumber.parent(delivery)) && !branch.isBelow(delivery);
@@ -72,7 +84,7 @@ final class IncomingCalls {
         end(work);
 
         voted.computeIfAbsent(work.id(), id -> new ArrayList<>(1))
-                .add(new Voted(work.branch().branch(), work.votedNumbers(), deadlineNanos, prepared, false));
+                .add(new Voted(work.branch().branch(), work.votedNumbers(), deadlineNanos, prepared, prepared, false));
         while (voted.size() > votedMax) {
             voted.remove(voted.keySet().iterator().next());
         }
@@ -90,7 +102,8 @@ final class IncomingCalls {
                 List<BranchId> left = one.prepared().stream()
                         .filter(branch -> !taken.contains(branch))
                         .toList();
-                deliveries.set(i, new Voted(one.delivery(), one.numbers(), one.deadlineNanos(), left, true));
+                deliveries.set(
+                        i, new Voted(one.delivery(), one.numbers(), one.deadlineNanos(), one.branches(), left, true));
                 return taken;
             }
         }
@@ -105,10 +118,34 @@ final class IncomingCalls {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns the branches of all votes that are remembered in full, by transaction. */
+    synchronized Map<TransactionId, List<BranchId>> branchesOfVotes() {
+        Map<TransactionId, List<BranchId>> branches = new LinkedHashMap<>();
+        voted.forEach((transaction, deliveries) -> branches.put(transaction, branchesOf(deliveries)));
+        return branches;
+    }
+
+    /** Releases the votes of a transaction whose branches have ended, unless it has prepared further ones. */
+    synchronized void release(TransactionId transaction, List<BranchId> branches) {
+        List<Voted> deliveries = voted.getOrDefault(transaction, List.of());
+        if (branches.equals(branchesOf(deliveries))) {
+            voted.remove(transaction);
+            deliveries.forEach(one -> one.numbers().forEach(number -> ended.add(key(transaction, number))));
+            while (ended.size() > ENDED_MAX) {
+                ended.remove(ended.iterator().next());
+            }
+        }
+    }
+
+    synchronized boolean hasVotes() {
+        return !voted.isEmpty();
+    }
+
     /** Whether this instance took the call, and therefore sees all its stores. */
     synchronized boolean hasVoted(TransactionId transaction, String listed) {
         return voted.getOrDefault(transaction, List.of()).stream()
-                .anyMatch(one -> one.numbers().contains(listed));
+                        .anyMatch(one -> one.numbers().contains(listed))
+                || ended.contains(key(transaction, listed));
     }
 
     /** Whether a branch belongs to a delivery whose deadline has passed, or whose call has committed with another delivery. */
@@ -140,6 +177,10 @@ final class IncomingCalls {
         return working.getOrDefault(transaction, List.of()).stream()
                 .filter(work -> isAtOrBelow(work.branch(), BranchNumber.withoutStores(branch)))
                 .toList();
+    }
+
+    private static List<BranchId> branchesOf(List<Voted> deliveries) {
+        return deliveries.stream().flatMap(one -> one.branches().stream()).toList();
     }
 
     private static boolean isAtOrBelow(BranchId work, String branch) {

@@ -4,6 +4,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.engine.BranchCalls;
 import io.distlock.txn.engine.SubordinateTransaction;
@@ -12,12 +13,17 @@ import io.distlock.txn.remote.Refusal.Reason;
 import io.distlock.txn.spi.BranchesBelow;
 import io.distlock.txn.spi.InDoubtBranch;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The branches that other services have in this one: accepts calls that belong to a transaction, and orders to commit or roll back.
@@ -138,7 +144,7 @@ public final class RemoteBranches {
         SubordinateTransaction work = new SubordinateTransaction(
                 // The caller expects its own spelling in the vote.
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(context.audience())),
-                new VoteNumbers(context, delivery, Stores.of(calls))::of,
+                VoteNumbers.fromFirstUse(context, delivery, calls),
                 new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
                 calls,
                 runtime.nanoTime());
@@ -184,6 +190,42 @@ public final class RemoteBranches {
                     }
                     return found;
                 });
+    }
+
+    /**
+     * Releases the memory of the calls whose branches have ended, on any instance. Call it every few seconds after a call. It lists the
+     * participants that those calls used, and is never exceptional.
+     *
+     * @return whether calls remain
+     */
+    public CompletionStage<Boolean> releaseFinishedCalls() {
+        Map<TransactionId, List<BranchId>> votes = incomingCalls.branchesOfVotes();
+        Map<String, CompletableFuture<Predicate<TransactionId>>> isUnfinished = new HashMap<>();
+        votes.values().stream()
+                .flatMap(List::stream)
+                .forEach(branch -> isUnfinished.computeIfAbsent(branch.participant(), this::unfinishedIn));
+        return CompletableFuture.allOf(isUnfinished.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(listed -> {
+                    votes.forEach((transaction, branches) -> {
+                        if (branches.stream()
+                                .map(branch -> Objects.requireNonNull(isUnfinished.get(branch.participant())))
+                                .noneMatch(listing -> listing.join().test(transaction))) {
+                            incomingCalls.release(transaction, branches);
+                        }
+                    });
+                    return incomingCalls.hasVotes();
+                });
+    }
+
+    /** A listing that fails or is incomplete includes every transaction. */
+    private CompletableFuture<Predicate<TransactionId>> unfinishedIn(String participant) {
+        return calls.inDoubt(participant, BranchesBelow.LOOKED_AT_MAX)
+                .toCompletableFuture()
+                .handle((listed, failure) -> failure != null || listed.size() >= BranchesBelow.LOOKED_AT_MAX
+                        ? any -> true
+                        : listed.stream()
+                                .map(doubt -> doubt.branch().transaction())
+                                .collect(Collectors.toSet())::contains);
     }
 
     /**

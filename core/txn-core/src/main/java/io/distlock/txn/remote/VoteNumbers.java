@@ -1,9 +1,13 @@
 package io.distlock.txn.remote;
 
+import io.distlock.txn.engine.BranchCalls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the numbers by which the vote of one delivery names its stores. Each number is a branch of the decision and gets its own command.
@@ -30,6 +34,19 @@ final class VoteNumbers {
                 && stores.all().stream().anyMatch(store -> !store.hasOwnNumber());
         this.sharing = stores.filter(store -> !store.hasOwnNumber() || (includesDatabase && !store.isReplica()))
                 .all();
+    }
+
+    /** Returns {@link #of}, for the stores as they are at its first call. An idle database reads its identity again just before that. */
+    static UnaryOperator<String> fromFirstUse(CallContext context, String delivery, BranchCalls calls) {
+        AtomicReference<@Nullable VoteNumbers> holder = new AtomicReference<>();
+        return participant -> {
+            VoteNumbers numbers = holder.get();
+            if (numbers == null) {
+                numbers = new VoteNumbers(context, delivery, Stores.of(calls));
+                holder.set(numbers);
+            }
+            return numbers.of(participant);
+        };
     }
 
     /** Returns the number that names the store of a participant, or the delivery if none can. */

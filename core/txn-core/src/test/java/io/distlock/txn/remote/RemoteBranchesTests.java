@@ -53,6 +53,23 @@ class RemoteBranchesTests {
     }
 
     @Test
+    void callIsReleasedOnceAnyInstanceHasEndedItsBranches() {
+        Transaction transaction = services.begin();
+        services.call(transaction, "inventory", services.inventory, Services::reserve);
+        services.addresses.put("inventory", services.otherInventory);
+        assertThat(await(services.inventory.releaseFinishedCalls()))
+                .as("calls remain")
+                .isTrue();
+        assertThat(await(services.inventory.stillPrepared())).hasSize(1);
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
+
+        assertThat(await(services.inventory.releaseFinishedCalls()))
+                .as("calls remain")
+                .isFalse();
+    }
+
+    @Test
     void everyCallIsABranchOfItsOwn() {
         Transaction transaction = services.begin();
         services.call(transaction, "inventory", services.inventory, Services::reserve);

@@ -16,12 +16,15 @@ import io.distlock.txn.remote.RemoteOptions;
 import io.distlock.txn.remote.RemoteRuntime;
 import io.distlock.txn.remote.ServiceLogServer;
 import io.distlock.txn.spi.ForeignLogs;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -44,6 +47,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
 
     private static final Logger log = LoggerFactory.getLogger(IncomingBranches.class);
     private static final int REDIRECTION = 300;
+    private static final Duration RELEASE_INTERVAL = Duration.ofSeconds(5);
 
     private final RemoteRuntime runtime;
     private final RemoteOptions options;
@@ -53,6 +57,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
     private final IntConsumer onRefusal;
     private final Set<Refusal.Reason> reported = ConcurrentHashMap.newKeySet();
     private final ReentrantLock changes = new ReentrantLock();
+    private final AtomicBoolean isReleaseScheduled = new AtomicBoolean();
     private volatile @Nullable Serving serving; // changed under the lock
 
     private record Serving(RunningEngine engine, RemoteBranches branches, ServiceLogServer ownLog) {}
@@ -125,6 +130,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         if (branch.transaction().rollbackCause().isPresent()) {
             engines.get().history().callRolledBack(branch.transaction());
         }
+        scheduleRelease();
         return done;
     }
 
@@ -163,6 +169,28 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         return present.branches().stillPrepared().thenApply(branches -> branches.stream()
                 .filter(branch -> present.engine().recovery().failure(branch).isEmpty())
                 .toList());
+    }
+
+    private void scheduleRelease() {
+        if (isReleaseScheduled.compareAndSet(false, true)) {
+            try {
+                var unused = support.watcher().schedule(this::releaseFinishedCalls, RELEASE_INTERVAL);
+            } catch (RejectedExecutionException e) {
+                log.debug("Finished calls are not released, because the application is closing", e);
+            }
+        }
+    }
+
+    private void releaseFinishedCalls() {
+        isReleaseScheduled.set(false);
+        Serving present = serving;
+        if (present != null) {
+            var unused = present.branches().releaseFinishedCalls().thenAccept(remain -> {
+                if (remain) {
+                    scheduleRelease();
+                }
+            });
+        }
     }
 
     private void tell(Refusal refusal) {
