@@ -31,13 +31,18 @@ final class BranchSource implements MessageSource {
     private static final int PAGE_SIZE = 500;
     private static final int POSTPONEMENTS_PER_STEP = 50;
     private static final int RESUMPTIONS_MAX = 5;
-    private static final Duration PAUSE_AFTER_IDLE_PAGE = Duration.ofMillis(20);
+    /** Limits the rows that a poll reads per second while a backlog does not move. */
+    private static final Duration PAUSE_AFTER_IDLE_PAGE = Duration.ofMillis(100);
+
+    private static final Duration PAUSE_AFTER_FINDINGS = Duration.ofMillis(20);
+    private static final Duration PROBE_INTERVAL_MAX = Duration.ofSeconds(2);
 
     private final OutboxTable table;
     private final RelayContext relay;
     private final LongSupplier nanoTime;
     private final long pollNanos;
     private final Window<String> window = new Window<>();
+    private final OutageLimit outages;
     private final Queue<Row> hints = new LinkedBlockingQueue<>(WAITING_MAX);
     private final Map<BranchId, Row> waiting = new LinkedHashMap<>();
     private final Map<String, Integer> foundByDestination = new HashMap<>();
@@ -54,6 +59,7 @@ final class BranchSource implements MessageSource {
     private boolean mayLoad;
     private long flushNanos;
     private long renewalNanos;
+    private long probeNanos;
     private long nextPageNanos;
     private boolean hasFound;
 
@@ -76,6 +82,10 @@ final class BranchSource implements MessageSource {
             this.isCommittedHere = isCommittedHere;
             this.renewedNanos = nowNanos;
         }
+
+        OutageLimit.Allowance allowance() {
+            return new OutageLimit.Allowance(destination, isCommittedHere);
+        }
     }
 
     private record Failure(Row row, String remaining, Duration delay) {}
@@ -87,6 +97,8 @@ final class BranchSource implements MessageSource {
         this.pollNanos = pollInterval.toNanos();
         this.renewalNanos = nanoTime.getAsLong();
         this.nextPageNanos = renewalNanos;
+        this.probeNanos = renewalNanos;
+        this.outages = new OutageLimit(nanoTime);
     }
 
     /** Queues a row that this instance has just committed. Thread-safe; does not block. */
@@ -115,11 +127,17 @@ final class BranchSource implements MessageSource {
         if (nanoTime.getAsLong() - nextPageNanos >= 0) {
             poll();
         }
+        if (nanoTime.getAsLong() - probeNanos >= 0) {
+            outages.allowProbes();
+            probeNanos = nanoTime.getAsLong() + Math.min(pollNanos, PROBE_INTERVAL_MAX.toNanos());
+            mayLoad |= !waiting.isEmpty();
+        }
         if (mayLoad) {
             load();
         }
+
         long now = nanoTime.getAsLong();
-        long wait = Math.min(renewalNanos - now, nextPageNanos - now);
+        long wait = Math.min(Math.min(renewalNanos - now, nextPageNanos - now), probeNanos - now);
         wait = delivered.isEmpty() ? wait : Math.min(wait, flushNanos - now);
         return mayLoad || !failed.isEmpty() ? 0 : wait;
     }
@@ -134,11 +152,15 @@ final class BranchSource implements MessageSource {
         complete();
     }
 
-    /** A row that was just committed or claimed lasts until the next renewal, which saves this write for most rows. */
+    /**
+     * A row that was just committed or claimed lasts until the next renewal, which saves this write for most rows. Rows that wait for the end
+     * of an outage are left to any instance.
+     */
     private void renew() throws Exception {
         long now = nanoTime.getAsLong();
         List<Row> due = Stream.concat(
-                        loaded.values().stream(), waiting.values().stream().filter(row -> isOwn(row, now)))
+                        loaded.values().stream(),
+                        waiting.values().stream().filter(row -> isOwn(row, now) && outages.responds(row.destination)))
                 .filter(row -> now - row.renewedNanos >= 2 * pollNanos)
                 .limit(PAGE_SIZE)
                 .toList();
@@ -162,7 +184,7 @@ final class BranchSource implements MessageSource {
             nextPageNanos = now + (hasAdded ? 0 : PAUSE_AFTER_IDLE_PAGE.toNanos());
         } else {
             cursor = Instant.EPOCH;
-            nextPageNanos = now + (hasFound ? PAUSE_AFTER_IDLE_PAGE.toNanos() : pollNanos);
+            nextPageNanos = now + (hasFound ? PAUSE_AFTER_FINDINGS.toNanos() : pollNanos);
             hasFound = false;
         }
     }
@@ -183,8 +205,10 @@ final class BranchSource implements MessageSource {
 
     private void load() throws Exception {
         List<Row> page = new ArrayList<>();
+        Map<OutageLimit.Allowance, Integer> room = new HashMap<>();
         for (Row row : waiting.values()) {
-            if (window.room(row.destination) > 0) {
+            if (window.room(row.destination) > 0 && room.computeIfAbsent(row.allowance(), outages::room) > 0) {
+                room.merge(row.allowance(), -1, Integer::sum);
                 window.add(row.destination, row.weight);
                 page.add(row);
                 if (page.size() == PAGE_SIZE) {
@@ -246,11 +270,16 @@ final class BranchSource implements MessageSource {
             delivered(row);
             return;
         }
+        outages.started(row.allowance());
         dispatch(row, head, messages);
     }
 
     private void dispatch(Row row, MessageLines.Head head, List<StoredMessage> messages) {
         relay.dispatcher().add(new Delivery(messages, head.attempts() > 0, () -> true, result -> {
+            if (result.delivered() > 0 || result.isRejected()) {
+                outages.responded(row.destination);
+                mayLoad |= !waiting.isEmpty();
+            }
             if (result.delivered() == messages.size()) {
                 delivered(row);
                 return;

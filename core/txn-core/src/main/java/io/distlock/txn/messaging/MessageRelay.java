@@ -121,9 +121,12 @@ public final class MessageRelay {
             backlog = found;
             if (found.age().compareTo(retryInterval.minus(monitorInterval())) >= 0) {
                 backlogWarnings.warn(
-                        ("Committed messages are not being delivered in time: %d are pending, the oldest for %d ms. Check the broker,"
+                        ("Committed messages are not being delivered in time: %s%d are pending, the oldest for %d ms. Check the broker,"
                                         + " and the endpoint 'transactions' for errors and undecided transactions")
-                                .formatted(found.size(), found.age().toMillis()));
+                                .formatted(
+                                        found.isCapped() ? "at least " : "",
+                                        found.size(),
+                                        found.age().toMillis()));
             }
             if (searches && tables.hasOrderedFormat()) {
                 tables.messages().eraseRolledBack();

@@ -75,6 +75,11 @@ public final class MessageTable implements MessageStore {
               WHERE %s AND NOT held ORDER BY id LIMIT %s) m
             GROUP BY transaction_id, branch ORDER BY min(id) LIMIT %s""";
 
+    private static final String BACKLOG =
+            """
+            SELECT count(*), min(created_at), %s
+            FROM (SELECT created_at FROM distlock_txn_message WHERE %s AND NOT held ORDER BY id LIMIT %s) counted""";
+
     private final String participant;
     private final String isOwn;
     private final LocalTransactions statements;
@@ -257,11 +262,10 @@ public final class MessageTable implements MessageStore {
                         Optional.ofNullable(row.getString(6))));
     }
 
-    /** Counts the committed messages. */
+    /** Counts the oldest committed messages. */
     OutboxTable.Backlog backlog() throws Exception {
         return query(
-                        dialect -> "SELECT count(*), min(created_at), %s FROM %s WHERE %s AND NOT held"
-                                .formatted(dialect.now(), NAME, isOwn),
+                        dialect -> BACKLOG.formatted(dialect.now(), isOwn, OutboxTable.Backlog.COUNTED_MAX),
                         (row, dialect) -> new OutboxTable.Backlog(
                                 row.getLong(1), row.getLong(1) == 0 ? Duration.ZERO : age(row, 2, dialect)))
                 .get(0);

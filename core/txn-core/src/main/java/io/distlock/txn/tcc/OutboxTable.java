@@ -40,6 +40,8 @@ public final class OutboxTable {
     private static final String COLUMNS =
             "SELECT transaction_id, branch, created_at, updated_at, %1$s, CHAR_LENGTH(arguments), ";
     private static final String HEADS = COLUMNS + "SUBSTRING(arguments, 1, " + HEAD_LENGTH + ")" + ALL;
+    private static final String BACKLOG = "SELECT count(*), min(created_at), %1$s FROM (SELECT created_at" + ALL
+            + " ORDER BY updated_at LIMIT " + Backlog.COUNTED_MAX + ") counted";
     private static final String UPDATE = "UPDATE distlock_txn_branch SET ";
     private static final String TOUCH = UPDATE + "updated_at = %1$s";
     private static final String INSERT =
@@ -84,8 +86,16 @@ public final class OutboxTable {
         }
     }
 
-    /** The number of rows, and the age of the oldest. */
-    public record Backlog(long size, Duration age) {}
+    /** The number of rows, and the age of the oldest. Both are lower bounds if it {@linkplain #isCapped is capped}. */
+    public record Backlog(long size, Duration age) {
+
+        /** How many rows of a table are counted at most. */
+        public static final int COUNTED_MAX = 10_000;
+
+        public boolean isCapped() {
+            return size >= COUNTED_MAX;
+        }
+    }
 
     public String participant() {
         return participant;
@@ -203,7 +213,7 @@ public final class OutboxTable {
 
     public Backlog backlog() throws Exception {
         return steps.scan(connection -> {
-            try (PreparedStatement select = rows.prepare(connection, "SELECT count(*), min(created_at), %1$s" + ALL)) {
+            try (PreparedStatement select = rows.prepare(connection, BACKLOG)) {
                 select.setString(1, participant);
                 try (ResultSet row = select.executeQuery()) {
                     BranchClock clock = BranchClock.of(connection);

@@ -273,6 +273,8 @@ class MessageRelayIT extends RelayFixture {
         }
 
         one.work();
+        unanswered.get("a1").complete(null); // the unordered format starts few messages before the first response
+        one.work();
 
         assertThat(unanswered).hasSize(52);
     }

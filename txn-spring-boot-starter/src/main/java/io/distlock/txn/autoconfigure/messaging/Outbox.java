@@ -14,6 +14,7 @@ import io.distlock.txn.tcc.OutboxTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -105,9 +106,13 @@ final class Outbox implements ParticipantSource, HealthDetails, SmartLifecycle {
     @Override
     public Map<String, Object> details() {
         OutboxTable.Backlog backlog = relay.backlog();
-        return Map.of(
-                "messages",
-                Map.of("pending", backlog.size(), "oldestPending", backlog.age().toString()));
+        Map<String, Object> messages = new LinkedHashMap<>();
+        messages.put("pending", backlog.size());
+        messages.put("oldestPending", backlog.age().toString());
+        if (backlog.isCapped()) {
+            messages.put("capped", true);
+        }
+        return Map.of("messages", messages);
     }
 
     @Override
