@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,9 @@ final class DatabaseInstanceId {
 
     private static final Logger log = LoggerFactory.getLogger(DatabaseInstanceId.class);
 
+    private static final String MYSQL_SERVER =
+            "SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'server_uid', 'server_uuid')";
+
     private DatabaseInstanceId() {}
 
     /** Returns a digest, which reveals no address to other services. */
@@ -33,6 +37,25 @@ final class DatabaseInstanceId {
     static String digest(String description) {
         UUID digest = UUID.nameUUIDFromBytes(description.getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(digest.getLeastSignificantBits());
+    }
+
+    /** Identifies the running server of PostgreSQL, MySQL or MariaDB; empty for other products, and if the server does not tell. */
+    static Optional<String> serverOf(Connection connection) {
+        try {
+            List<String> values = List.of();
+            if (DatabaseProduct.POSTGRESQL.isBehind(connection)) {
+                values = values(
+                        connection,
+                        "SELECT extract(epoch FROM pg_postmaster_start_time())" + ReplicaCheck.ROUTED_AS_WRITE,
+                        1);
+            } else if (DatabaseProduct.MYSQL.isBehind(connection)) {
+                values = values(connection, MYSQL_SERVER, 2);
+            }
+            return values.isEmpty() ? Optional.empty() : Optional.of(values.toString());
+        } catch (SQLException e) {
+            log.debug("The server does not identify itself", e);
+            return Optional.empty();
+        }
     }
 
     private static String describe(Connection connection) throws SQLException {
@@ -48,11 +71,7 @@ final class DatabaseInstanceId {
                                 1);
             }
             if (DatabaseProduct.MYSQL.isBehind(connection)) {
-                return connection.getCatalog()
-                        + values(
-                                connection,
-                                "SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'server_uid', 'server_uuid')",
-                                2);
+                return connection.getCatalog() + values(connection, MYSQL_SERVER, 2);
             }
         } catch (SQLException e) {
             log.debug("The server does not identify itself, so its URL identifies the database", e);

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcomes that an operator has forced on the branches of one XA database, which itself forgets completed branches. Each is a row in
@@ -52,9 +53,15 @@ public final class ForcedOutcomes {
     /** Precedes the branch number in the participant column, which has no room for the participant's name as well. */
     private final String prefix;
 
+    private final ResourceActivity activity;
+
+    /** When the last search for unverified commits began, if it found none. */
+    private volatile ResourceActivity.@Nullable Mark foundNone;
+
     private volatile boolean tableSeen;
 
-    ForcedOutcomes(String participant, XaSessions sessions) {
+    ForcedOutcomes(String participant, XaSessions sessions, ResourceActivity activity) {
+        this.activity = activity;
         this.participant = participant;
         this.sessions = sessions;
         this.prefix = "forced:%08x:".formatted(participant.hashCode());
@@ -83,11 +90,23 @@ public final class ForcedOutcomes {
                 return AutoCommittedWrite.execute(insert);
             }
         });
+        var unused = activity.use();
     }
 
-    /** Lists the newest branches whose forced commit has not been compared with the decision yet. */
+    /**
+     * Lists the newest branches whose forced commit has not been compared with the decision yet. Only a branch in doubt can be forced, so a
+     * database that has had none since the last empty result is asked only every few minutes.
+     */
     public List<BranchId> unverifiedCommits() throws Exception {
-        return List.copyOf(select("state = ? ORDER BY updated_at DESC", FORCED).keySet());
+        ResourceActivity.Mark last = foundNone;
+        if (last != null && !activity.mayHaveChangedSince(last)) {
+            return List.of();
+        }
+        ResourceActivity.Mark now = activity.mark();
+        List<BranchId> found =
+                List.copyOf(select("state = ? ORDER BY updated_at DESC", FORCED).keySet());
+        foundNone = found.isEmpty() ? now : null;
+        return found;
     }
 
     /** Returns whether {@link #verified} has yet to be called for this forced commit. */

@@ -25,7 +25,7 @@ final class PostgresListing extends DelegatingXaResource {
     private static final String QUERY =
             "SELECT gid, (EXTRACT(EPOCH FROM clock_timestamp() - prepared) * 1000)::bigint, replica, synchronous"
                     + " FROM (SELECT %s AS replica, " + SynchronousStandby.IS_CONFIGURED + " AS synchronous) server"
-                    + " LEFT JOIN pg_prepared_xacts ON database = current_database()"
+                    + " LEFT JOIN pg_prepared_xacts ON %s"
                     + " AND (gid LIKE '" + BranchXid.FORMAT_ID + "%%' OR pg_has_role(current_user, owner, 'member'))";
 
     private final Connection connection;
@@ -45,11 +45,20 @@ final class PostgresListing extends DelegatingXaResource {
     }
 
     static XaListing read(Connection connection) throws XAException {
+        return read(connection, "database = current_database()");
+    }
+
+    static XaListing readAllDatabases(Connection connection) throws XAException {
+        return read(connection, "true");
+    }
+
+    private static XaListing read(Connection connection, String databases) throws XAException {
         List<Xid> listed = new ArrayList<>();
         boolean isFromReplica = false;
         boolean hasStandby = false;
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(QUERY.formatted(ReplicaCheck.postgresCondition(connection)))) {
+                ResultSet row = statement.executeQuery(
+                        QUERY.formatted(ReplicaCheck.postgresCondition(connection), databases))) {
             while (row.next()) {
                 String name = row.getString(1);
                 if (name != null) {

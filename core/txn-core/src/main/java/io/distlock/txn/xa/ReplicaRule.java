@@ -47,6 +47,10 @@ public final class ReplicaRule {
         pending.remove(branch);
     }
 
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
     /** Returns the name and the database, marked if the data source led to a replica at the last check. */
     String identity() {
         return sessions.ledToReplica() ? replicaIdentity() : primaryIdentity();

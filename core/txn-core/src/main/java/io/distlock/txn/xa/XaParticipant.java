@@ -51,6 +51,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     private final XaSessions sessions;
     private final ReplicaRule replicas;
     private final XaScan scan;
+    private final ResourceActivity activity;
     private final ForcedOutcomes forced;
     private final HeuristicMemory memory = new HeuristicMemory();
     private final Map<BranchId, XaBranch> live = new ConcurrentHashMap<>();
@@ -66,7 +67,8 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         this.sessions = new XaSessions(name, source, options, nanoTime);
         this.replicas = new ReplicaRule(sessions);
         this.scan = new XaScan(name, nanoTime);
-        this.forced = new ForcedOutcomes(name, sessions);
+        this.activity = new ResourceActivity(sessions, options.idleTimeout(), nanoTime);
+        this.forced = new ForcedOutcomes(name, sessions, activity);
     }
 
     @Override
@@ -102,6 +104,10 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         return sessions;
     }
 
+    ResourceActivity activity() {
+        return activity;
+    }
+
     /** How many prepared branches of a transaction still occupy a session in this process. */
     long sessionsHeldBy(TransactionId transaction) {
         return live.values().stream()
@@ -117,6 +123,9 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
 
     XaBranch open(Transaction transaction, XAResource resource, XaBranch.Release release, boolean releasedAtPrepare)
             throws XAException {
+        if (activity.use()) {
+            sessions.refreshIdentity(); // the vote names the database
+        }
         BranchId id = transaction.enlist(name);
         XaBranch branch = new XaBranch(id, transaction, releasedAtPrepare);
         try {
@@ -287,6 +296,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     private void complete(BranchId branch, Order order) throws Exception {
+        var unused = activity.use();
         sessions.call(branch, in(order));
     }
 
@@ -439,6 +449,12 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     @Override
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
         sessions.closeIdle();
+        if (!live.isEmpty() || replicas.hasPending()) {
+            var unused = activity.use();
+        }
+        if (activity.isIdleAndEmpty()) {
+            return List.of();
+        }
         List<XaBranch> waiting =
                 live.values().stream().filter(XaBranch::isLeftWaiting).toList();
         List<InDoubtBranch> listed = scan.inDoubt(replicas.listForRecovery());
@@ -446,6 +462,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
         waiting.stream().filter(branch -> !present.contains(branch.id())).forEach(this::finishedElsewhere);
         // those that were noted in the log by now, as ended on their own, need not be kept by the resource too
         listed.stream().map(InDoubtBranch::branch).filter(memory::takeEnded).forEach(this::forget);
+        activity.listed(!listed.isEmpty());
         return listed.stream().limit(limit).toList();
     }
 
@@ -457,6 +474,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     @Override
     public BranchesBelow below(TransactionId transaction, String branch) throws Exception {
         Predicate<BranchId> isBelow = one -> one.transaction().equals(transaction) && one.isBelow(branch);
+        var unused = activity.use();
         Set<BranchId> ours = new LinkedHashSet<>();
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
         for (Xid listed : replicas.list(isBelow)) {

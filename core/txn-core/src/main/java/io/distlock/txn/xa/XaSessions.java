@@ -258,6 +258,12 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         closeIdle(each -> closed || now - each.since() > options.idleTimeout().toNanos());
     }
 
+    /** Closes the sessions that are not in a call, except for a number of the most recent ones. */
+    void closeUnused(int kept) {
+        List<Idle> recent = idle.stream().limit(kept).toList();
+        closeIdle(each -> !recent.contains(each));
+    }
+
     private void closeIdle(Predicate<Idle> filter) {
         List.copyOf(idle).stream().filter(filter).filter(idle::remove).forEach(each -> close(each.session()));
     }
@@ -346,6 +352,19 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         }
         String known = location;
         return known != null ? known : DatabaseInstanceId.digest("unidentified " + name);
+    }
+
+    /** Reads the location and the scope again if they are old. A failure leaves that to recovery. */
+    void refreshIdentity() {
+        if (nanoTime.getAsLong() - locatedNanos > LOCATION_AGE_MAX_NANOS) {
+            try {
+                var unused = inSession(session -> session);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (Exception e) {
+                log.debug("Cannot identify database '{}' again", name, e);
+            }
+        }
     }
 
     private void locate(XaSource.Session session) throws SQLException {

@@ -2,6 +2,7 @@ package io.distlock.spring.jdbc;
 
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
 import java.sql.Connection;
@@ -58,6 +59,13 @@ final class HikariPools {
         HikariDataSource pool = (HikariDataSource) reserved;
         if (pool.getDataSource() != null) {
             pool.setDataSource(new NetworkTimeoutLogin(pool.getDataSource(), timeout));
+        }
+    }
+
+    static void evictConnections(DataSource reserved) {
+        HikariPoolMXBean started = ((HikariDataSource) reserved).getHikariPoolMXBean();
+        if (started != null) {
+            started.softEvictConnections();
         }
     }
 

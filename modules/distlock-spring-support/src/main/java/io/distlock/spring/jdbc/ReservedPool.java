@@ -70,6 +70,11 @@ public final class ReservedPool implements AutoCloseable {
         return dataSource;
     }
 
+    /** Closes the connections now, or when they are returned. The pool opens new ones on demand. */
+    public void disconnect() {
+        HikariPools.evictConnections(dataSource);
+    }
+
     @Override
     public void close() {
         close.run();

@@ -1,8 +1,10 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.spring.jdbc.ReservedPool;
 import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.xa.ReplicaRule;
+import io.distlock.txn.xa.SharedListings;
 import io.distlock.txn.xa.XaOptions;
 import io.distlock.txn.xa.XaParticipant;
 import io.distlock.txn.xa.XaSource;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,6 +27,8 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
     private final int sessions;
     private final Supplier<? extends Collection<?>> resourceBeans;
     private final Map<String, XaResourceBean> resources = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<Optional<ReservedPool>>> sessionPools = new ConcurrentHashMap<>();
+    private final SharedListings listings = new SharedListings(System::nanoTime);
 
     /**
      * @param prefix of names, may be empty
@@ -57,6 +62,12 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
         return participant;
     }
 
+    /** Registers a pool, whose source opens sessions in the reserved pool if there is one, and otherwise in the application's. */
+    public XaParticipant registerPool(String bean, XaSource source, Supplier<Optional<ReservedPool>> reserved) {
+        sessionPools.put(bean, reserved);
+        return register(bean, source, false);
+    }
+
     /** Closes what was opened for a resource. */
     public void close(XaParticipant participant) {
         participant.close();
@@ -64,12 +75,13 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
 
     @Override
     public Collection<XaParticipant> participants() {
-        List<XaParticipant> all =
-                beans().stream().map(XaResourceBean::participant).toList();
+        List<XaResourceBean> all = beans();
         if (all.size() == 1) { // of several, any can be meant for a replica
-            ReplicaRule.expectPrimary(all.get(0));
+            ReplicaRule.expectPrimary(all.get(0).participant());
+        } else {
+            all.forEach(this::shareListings);
         }
-        return all;
+        return all.stream().map(XaResourceBean::participant).toList();
     }
 
     @Override
@@ -81,6 +93,16 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
     public List<XaResourceBean> beans() {
         resourceBeans.get();
         return new ArrayList<>(resources.values());
+    }
+
+    /** A session in the application's pool is kept, because the calls that wait for phase two could exhaust that pool. */
+    private void shareListings(XaResourceBean resource) {
+        Supplier<Optional<ReservedPool>> reserved = sessionPools.get(resource.bean());
+        if (reserved == null) {
+            listings.add(resource.participant(), () -> {});
+        } else {
+            reserved.get().ifPresent(pool -> listings.add(resource.participant(), pool::disconnect));
+        }
     }
 
     private String name(String bean) {

@@ -39,7 +39,8 @@ final class JoinedDatabase implements AutoCloseable {
         this.carriesDecisions = properties.carryDecisions();
         this.reserved =
                 SingletonSupplier.of(() -> ReservedPool.like(target, SESSIONS, properties.sessions(), SESSION_TIMEOUT));
-        this.pool = new JoinedPool(resources.register(name, JoinedPool.sessionsOf(this::openSession), false), target);
+        this.pool = new JoinedPool(
+                resources.registerPool(name, JoinedPool.sessionsOf(this::openSession), reserved::obtain), target);
     }
 
     String name() {

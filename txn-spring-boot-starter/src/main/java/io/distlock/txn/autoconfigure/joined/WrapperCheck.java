@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.jdbc.DatabaseProduct;
@@ -8,13 +10,18 @@ import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 
 /** Reports a pool whose connections hide those of the driver, as ShardingSphere-JDBC's do. */
 final class WrapperCheck {
 
     private static final Logger log = LoggerFactory.getLogger(WrapperCheck.class);
+
+    private static final boolean HAS_HIKARI =
+            ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", WrapperCheck.class.getClassLoader());
 
     private WrapperCheck() {}
 
@@ -23,13 +30,19 @@ final class WrapperCheck {
         Optional<String> wrapper;
         String product;
         boolean isPostgres;
+        boolean isServer;
+        Runnable disconnect = HAS_HIKARI ? Hikari.disconnectIfUnused(database.target()) : () -> {};
         try (Connection connection = database.target().getConnection()) {
             wrapper = DriverConnection.hiddenBy(connection);
             product = DatabaseProduct.nameOf(connection);
             isPostgres = DatabaseProduct.POSTGRESQL.isBehind(connection);
+            isServer = isPostgres || DatabaseProduct.MYSQL.isBehind(connection);
         } catch (SQLException | RuntimeException e) {
             log.debug("DataSource '{}' was not checked for wrappers", database.name(), e); // XaServerChecks reports it
             return;
+        }
+        if (isServer) {
+            disconnect.run(); // an embedded database can end with its last connection
         }
         if (wrapper.isEmpty()) {
             return;
@@ -45,5 +58,22 @@ final class WrapperCheck {
             throw new TransactionConfigurationException(problem, action);
         }
         problems.report(JoinedProblem.UNSUPPORTED_WRAPPER, problem, action);
+    }
+
+    /** Only loaded if HikariCP is present. */
+    private static final class Hikari {
+
+        /** A pool that the check starts, and that is meant to be empty while it is idle, would keep its connection for ten minutes. */
+        static Runnable disconnectIfUnused(DataSource target) {
+            if (!(target instanceof HikariDataSource pool) || pool.isRunning()) {
+                return () -> {};
+            }
+            return () -> {
+                HikariPoolMXBean started = pool.getHikariPoolMXBean();
+                if (started != null && pool.getMinimumIdle() == 0) {
+                    started.softEvictConnections();
+                }
+            };
+        }
     }
 }

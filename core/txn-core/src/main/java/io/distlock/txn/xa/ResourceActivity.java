@@ -1,0 +1,106 @@
+package io.distlock.txn.xa;
+
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether a resource is in use, so that an idle one costs no connection and no query. Its server's {@linkplain SharedListings
+ * listing} then shows when a branch appears. Thread-safe.
+ */
+final class ResourceActivity {
+
+    /** How often an idle resource is asked anyway, because its address can lead to another server by then. */
+    private static final Duration SLOW_PASS = Duration.ofMinutes(10);
+
+    private final XaSessions sessions;
+    private final long idleNanos;
+    private final LongSupplier nanoTime;
+
+    /** Differs between resources, so that they do not all connect at once. */
+    private final long slowPassNanos;
+
+    private final AtomicLong uses = new AtomicLong();
+    private volatile long usedNanos;
+    private volatile long listedNanos;
+    private volatile boolean hadBranches;
+    private volatile @Nullable Sharing sharing;
+    private volatile SharedListings.@Nullable Server server;
+
+    private record Sharing(SharedListings listings, Runnable disconnect) {}
+
+    ResourceActivity(XaSessions sessions, Duration idleTimeout, LongSupplier nanoTime) {
+        this.sessions = sessions;
+        this.idleNanos = idleTimeout.toNanos();
+        this.nanoTime = nanoTime;
+        this.slowPassNanos = SLOW_PASS.toNanos() / 2
+                + new SplittableRandom(sessions.name().hashCode()).nextLong(SLOW_PASS.toNanos() / 2);
+        this.usedNanos = nanoTime.getAsLong() - idleNanos;
+    }
+
+    void share(SharedListings listings, Runnable disconnect) {
+        sharing = new Sharing(listings, disconnect);
+    }
+
+    /** Records a branch or a command. Returns whether the resource has been left to its server's listing until now. */
+    boolean use() {
+        usedNanos = nanoTime.getAsLong();
+        uses.incrementAndGet();
+        boolean wasShared = server != null;
+        server = null;
+        return wasShared;
+    }
+
+    Mark mark() {
+        return new Mark(uses.get(), nanoTime.getAsLong());
+    }
+
+    /** A point in the history of the resource. */
+    record Mark(long uses, long nanos) {}
+
+    /** Whether the resource has been used or has had branches since the mark, or the slow pass is due. */
+    boolean mayHaveChangedSince(Mark mark) {
+        return uses.get() != mark.uses() || nanoTime.getAsLong() - mark.nanos() >= slowPassNanos;
+    }
+
+    /** Whether the resource is idle and has no prepared branch. Otherwise the caller lists it, and reports to {@link #listed}. Blocks. */
+    boolean isIdleAndEmpty() throws InterruptedException {
+        SharedListings.Server known = server;
+        if (known != null
+                && isIdle()
+                && nanoTime.getAsLong() - listedNanos < slowPassNanos
+                && known.hasNoBranchOf(sessions.name())) {
+            disconnect(known);
+            return true;
+        }
+        server = null;
+        return false;
+    }
+
+    /** Records a listing of the resource itself. Blocks. */
+    void listed(boolean hasBranches) throws Exception {
+        if (hasBranches || hadBranches) {
+            var unused = use();
+        }
+        hadBranches = hasBranches;
+        listedNanos = nanoTime.getAsLong();
+        Sharing shared = sharing;
+        if (shared != null && isIdle() && !sessions.ledToReplica()) {
+            server = shared.listings().serverOf(sessions).orElse(null);
+        }
+    }
+
+    private boolean isIdle() {
+        return nanoTime.getAsLong() - usedNanos >= idleNanos;
+    }
+
+    private void disconnect(SharedListings.Server known) {
+        Sharing shared = sharing;
+        if (shared != null) {
+            sessions.closeUnused(known.isWatchedBy(sessions) ? 1 : 0);
+            shared.disconnect().run();
+        }
+    }
+}
