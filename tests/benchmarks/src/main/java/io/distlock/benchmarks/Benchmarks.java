@@ -8,6 +8,7 @@ import io.distlock.benchmarks.lock.ZooKeeperLocks;
 import io.distlock.benchmarks.measure.Subject;
 import io.distlock.benchmarks.messages.Messages;
 import io.distlock.benchmarks.order.Orders;
+import io.distlock.benchmarks.overload.Overload;
 import io.distlock.benchmarks.process.ProcessCosts;
 import io.distlock.benchmarks.soak.Soak;
 import io.distlock.benchmarks.start.Starts;
@@ -76,6 +77,7 @@ public final class Benchmarks {
         subjects.put("unannotated", new UnannotatedMethod());
         subjects.put("annotations", new AnnotationCosts());
         subjects.put("orders", new Orders());
+        subjects.put("overload", new Overload(arguments.databases()));
         subjects.put("messages", new Messages(arguments.drainedMessages()));
         subjects.put("process", new ProcessCosts());
         subjects.put("start", new Starts());

@@ -31,6 +31,7 @@ final class Results {
     private final Map<String, Double> roundTrips = new LinkedHashMap<>();
     private final Map<Cell, List<Slice>> slices = new LinkedHashMap<>();
     private final Map<Cell, Duration> cpu = new LinkedHashMap<>();
+    private final Map<Cell, Duration> cpuWithoutCompiler = new LinkedHashMap<>();
 
     Results(Settings settings) {
         this.settings = settings;
@@ -44,7 +45,8 @@ final class Results {
         roundTrips.put(contender, perOrder);
     }
 
-    void add(Cell cell, Slice slice, Duration cpuTime) {
+    void add(Cell cell, Slice slice, Duration cpuTime, Duration compilerTime) {
+        cpuWithoutCompiler.merge(cell, cpuTime.minus(compilerTime), Duration::plus);
         slices.computeIfAbsent(cell, unused -> new ArrayList<>()).add(slice);
         cpu.merge(cell, cpuTime, Duration::plus);
     }
@@ -52,8 +54,8 @@ final class Results {
     List<String> tables() {
         List<String> lines = new ArrayList<>();
         lines.add(
-                "| network | workload | contender | orders/s | failed orders | rounds | HTTP requests/order | CPU ms/order | JIT busy |");
-        lines.add("|---|---|---|---:|---:|---|---:|---:|---:|");
+                "| network | workload | contender | orders/s | failed orders | rounds | HTTP requests/order | CPU ms/order | without compiler | JIT busy |");
+        lines.add("|---|---|---|---:|---:|---|---:|---:|---:|---:|");
         slices.keySet().forEach(cell -> lines.add(row(cell)));
         lines.add("");
         lines.add("| contender | sequential round trips/order | orders in the first %d s |"
@@ -75,7 +77,7 @@ final class Results {
         double orders = sum(cell, Slice::placed) + sum(cell, Slice::failed);
         return String.format(
                 Locale.ROOT,
-                "| %s | %s | %s | %.0f | %.0f | %s | %.1f | %.1f | %.0f%% |",
+                "| %s | %s | %s | %.0f | %.0f | %s | %.1f | %.1f | %.1f | %.0f%% |",
                 Network.title(cell.latency()),
                 cell.workload().title(),
                 cell.contender(),
@@ -87,6 +89,7 @@ final class Results {
                 rounds,
                 sum(cell, Slice::requests) / orders,
                 (double) cpu.getOrDefault(cell, Duration.ZERO).toMillis() / orders,
+                (double) cpuWithoutCompiler.getOrDefault(cell, Duration.ZERO).toMillis() / orders,
                 100 * sum(cell, Slice::jitMillis) / (sum(cell, Slice::nanos) / 1e6));
     }
 

@@ -114,7 +114,7 @@ public final class ServicesBenchmark {
         contender.audit();
         long start = System.nanoTime();
         double share = 1;
-        while (share >= IDLE_COMPILER_SHARE
+        while ((share >= IDLE_COMPILER_SHARE || Settings.isSet("FULL_WARMUP"))
                 && System.nanoTime() - start < settings.warmUp().toNanos()) {
             share = compilerShareOfALoad(contender);
         }
@@ -145,12 +145,14 @@ public final class ServicesBenchmark {
         }
         for (Workload workload : Workload.values()) {
             for (Contender contender : turns) {
+                Duration compilerBefore = CompilerCpu.used();
                 Duration before = MachineCpu.used();
                 Slice slice = contender.run(workload.lasting(settings.slice()));
                 results.add(
                         new Results.Cell(network.latency(), workload, contender.name()),
                         slice,
-                        MachineCpu.used().minus(before));
+                        MachineCpu.used().minus(before),
+                        CompilerCpu.used().minus(compilerBefore));
             }
         }
     }

@@ -1,0 +1,163 @@
+package io.distlock.benchmarks.overload;
+
+import io.distlock.benchmarks.application.Applications;
+import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.FreePorts;
+import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Idempotent;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+
+/** Two instances of an order service and one of a stock service, with the default pools. Thread-safe. */
+final class Sale implements AutoCloseable {
+
+    static final int CLIENTS_MAX = 200;
+
+    private static final int POPULAR = 0;
+    private static final Duration SETTLING_MAX = Duration.ofMinutes(2);
+
+    private final DatabaseServer server;
+    private final JdbcTemplate purchases;
+    private final JdbcTemplate items;
+    private final int stockPort = FreePorts.next();
+    private final List<Integer> orderPorts = List.of(FreePorts.next(), FreePorts.next());
+    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
+    Sale(DatabaseServer server) {
+        this.server = server;
+        this.purchases = create("orders", "CREATE TABLE purchase (id VARCHAR(40) PRIMARY KEY)");
+        this.items = create("stock", "CREATE TABLE item (id INT PRIMARY KEY, sold BIGINT NOT NULL)");
+        items.update(IntStream.rangeClosed(POPULAR, CLIENTS_MAX)
+                .mapToObj("(%d, 0)"::formatted)
+                .collect(Collectors.joining(", ", "INSERT INTO item VALUES ", "")));
+        start("stock", Stock.class, stockPort);
+        orderPorts.forEach(port -> start("orders", Orders.class, port));
+    }
+
+    /** Each client has its own second item, so that rows cannot deadlock. */
+    URI addressOf(int client, boolean isIdempotent, String id) {
+        return URI.create("http://127.0.0.1:%d/%s/%s/%d"
+                .formatted(
+                        orderPorts.get(client % orderPorts.size()),
+                        isIdempotent ? "requests" : "orders",
+                        id,
+                        1 + client));
+    }
+
+    /** Fails unless every order has taken its two items, and none that a client saw succeed is missing. */
+    void audit(long acknowledged) {
+        long end = System.nanoTime() + SETTLING_MAX.toNanos();
+        while (true) {
+            Long orders = purchases.queryForObject("SELECT count(*) FROM purchase", Long.class);
+            Long sold = items.queryForObject("SELECT sum(sold) FROM item", Long.class);
+            if (orders != null
+                    && orders >= acknowledged
+                    && Long.valueOf(2 * orders).equals(sold)
+                    && server.preparedTransactions() == 0) {
+                return;
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new IllegalStateException("%d orders were acknowledged, %d stored, and %d items sold"
+                        .formatted(acknowledged, orders, sold));
+            }
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    @Override
+    public void close() {
+        instances.forEach(ConfigurableApplicationContext::close);
+    }
+
+    private JdbcTemplate create(String database, String table) {
+        server.createDatabase(database);
+        JdbcTemplate jdbc = new JdbcTemplate(DatabaseUrl.dataSource(server.jdbcUrl(database)));
+        jdbc.execute(table);
+        return jdbc;
+    }
+
+    private void start(String name, Class<?> application, int port) {
+        instances.add(Applications.of(application)
+                .web(WebApplicationType.SERVLET)
+                .properties(
+                        "spring.application.name=" + name,
+                        "server.port=" + port,
+                        "spring.datasource.url=" + server.jdbcUrl(name),
+                        "distlock.store=memory",
+                        "distlock.txn.log.type=jdbc",
+                        "distlock.txn.services=orders,stock",
+                        "distlock.txn.secret=one that all services of this benchmark share",
+                        "distlock.txn.idempotency.enabled=" + (application == Orders.class),
+                        "distlock.txn.http.targets.stock.url=http://127.0.0.1:" + stockPort,
+                        "distlock.txn.http.targets.orders.url=http://127.0.0.1:" + orderPorts.get(0))
+                .run());
+    }
+
+    @EnableAutoConfiguration
+    @RestController
+    static class Orders {
+
+        private final JdbcTemplate jdbc;
+        private final RestClient stock;
+
+        Orders(JdbcTemplate jdbc, RestClient.Builder http, Environment environment) {
+            this.jdbc = jdbc;
+            this.stock = http.baseUrl(environment.getRequiredProperty("distlock.txn.http.targets.stock.url"))
+                    .build();
+        }
+
+        /** Takes its connection after the calls, so its pool does not limit how many orders run. */
+        @PostMapping("/orders/{id}/{item}")
+        @DistributedTransaction
+        public void place(@PathVariable String id, @PathVariable int item) {
+            take(POPULAR);
+            take(item);
+            jdbc.update("INSERT INTO purchase VALUES (?)", id);
+        }
+
+        @PostMapping("/requests/{id}/{item}")
+        @Idempotent(name = "place", key = "#id")
+        @DistributedTransaction
+        @Transactional
+        public void placeOnce(@PathVariable String id, @PathVariable int item) {
+            place(id, item);
+        }
+
+        private void take(int item) {
+            stock.post().uri("/items/{id}", item).retrieve().toBodilessEntity();
+        }
+    }
+
+    @EnableAutoConfiguration
+    @RestController
+    static class Stock {
+
+        private final JdbcTemplate jdbc;
+
+        Stock(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @PostMapping("/items/{id}")
+        @Transactional
+        public void take(@PathVariable int id) {
+            jdbc.update("UPDATE item SET sold = sold + 1 WHERE id = ?", id);
+        }
+    }
+}
