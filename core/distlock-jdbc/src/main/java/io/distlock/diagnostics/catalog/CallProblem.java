@@ -219,6 +219,17 @@ public enum CallProblem implements Problem {
                     + " connection.",
             "Combine the calls, or raise spring.datasource.hikari.maximum-pool-size"),
 
+    /**
+     * More transactions call this service than its pool can serve, and a call has waited for the pool's timeout or until its deadline. One or
+     * two connections are reserved for further calls of transactions that already have a branch in the pool.
+     */
+    POOL_EXHAUSTED(
+            "calls.pool-exhausted",
+            ALWAYS_REJECTED,
+            "txn.autoconfigure.database.FirstCallLimit",
+            "No connection of '%s' became available within %s ms: %s calls of other transactions are using the pool.",
+            "Limit the concurrency of the initiator, shorten the work, or raise spring.datasource.hikari.maximum-pool-size"),
+
     /** A call needs a lock that an earlier call of its transaction may hold until the outcome. It would wait for ever. */
     LOCK_HELD_BY_EARLIER_CALL(
             "calls.lock-held-by-earlier-call",

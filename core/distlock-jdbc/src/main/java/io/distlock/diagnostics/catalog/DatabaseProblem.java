@@ -33,6 +33,18 @@ public enum DatabaseProblem implements Problem {
             "%s"),
 
     /**
+     * PostgreSQL has reached {@code max_prepared_transactions}, and the transaction rolls back. A prepared branch holds no connection, so only
+     * the initiator limits how many there are. One without a database admits as many as it has threads.
+     */
+    TOO_MANY_PREPARED(
+            "database.too-many-prepared",
+            ALWAYS_REJECTED,
+            "txn.xa.PostgresXaResource",
+            "%s",
+            "Set max_prepared_transactions to at least the concurrent transactions times their branches on this server, or limit the"
+                    + " initiator's concurrency with Spring's @ConcurrencyLimit or a Resilience4j bulkhead"),
+
+    /**
      * The JDBC log uses a routing or scoped {@code DataSource}. Recovery works only if the background threads of all instances get the same
      * database.
      */

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.jdbc.SqlFailure;
 import io.distlock.jdbc.SynchronousStandby;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ final class PostgresXaResource extends SqlXaResource {
     private static final String NOT_SUPPORTED = "0A";
 
     private static final String NO_RESOURCES = "53"; // as when max_prepared_transactions are prepared
+    private static final String OUT_OF_MEMORY = "53200";
     private static final String PREPARE_DISABLED = "55000";
 
     private final PostgresSession session;
@@ -84,7 +86,7 @@ final class PostgresXaResource extends SqlXaResource {
             session.execute("PREPARE TRANSACTION " + literal(xid));
             return XA_OK;
         } catch (SQLException e) {
-            throw answer(isPrepareRejected(e) ? rolledBack(e) : XAException.XAER_RMFAIL, e);
+            throw answer(isPrepareRejected(e) ? rolledBack(e) : XAException.XAER_RMFAIL, explained(e));
         } finally {
             leave();
         }
@@ -130,6 +132,15 @@ final class PostgresXaResource extends SqlXaResource {
         } catch (SQLException e) {
             throw answer(XAException.XA_RBROLLBACK, e);
         }
+    }
+
+    /** The server's hint names the setting in every language. */
+    private static SQLException explained(SQLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return OUT_OF_MEMORY.equals(failure.getSQLState()) && message.contains("max_prepared_transactions")
+                ? DatabaseProblem.TOO_MANY_PREPARED.rejection(
+                        text -> new SQLException(text, OUT_OF_MEMORY), message.replaceAll("\\s+", " "))
+                : failure;
     }
 
     private static boolean isPrepareRejected(SQLException failure) {

@@ -3,13 +3,10 @@ package io.distlock.txn.autoconfigure.database;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
@@ -18,22 +15,23 @@ import org.springframework.transaction.CannotCreateTransactionException;
  */
 public final class JoinedWorkLimit {
 
-    /** As HikariCP, DBCP, Tomcat and Druid, UCP and C3P0, and H2 call it. */
-    private static final List<String> SIZES =
-            List.of("maximumPoolSize", "maxTotal", "maxActive", "maxPoolSize", "maxConnections");
-
-    private static final List<String> TARGETS = List.of("targetDataSource", "dataSource");
-    private static final int DEPTH_MAX = 10;
     private static final int CONNECTIONS_OF_LOG = 2;
     private static final Runnable NOTHING = () -> {};
 
     private final DataSource pool;
     private final ThreadLocal<@Nullable Boolean> isIn = new ThreadLocal<>();
-    private int limit = Integer.MAX_VALUE; // guarded by this
+    private final FirstCallLimit firstCalls;
+    private volatile int limit = Integer.MAX_VALUE; // changed under this
     private volatile @Nullable Semaphore places; // changed with it
 
     JoinedWorkLimit(DataSource pool) {
         this.pool = pool;
+        this.firstCalls = new FirstCallLimit(pool, () -> Math.min(size(), limit));
+    }
+
+    /** The stricter limit for incoming calls, which they pass before this one. */
+    public FirstCallLimit firstCalls() {
+        return firstCalls;
     }
 
     /**
@@ -87,39 +85,7 @@ public final class JoinedWorkLimit {
         };
     }
 
-    /** What is behind the proxies that others have put before it. */
-    static DataSource poolOf(DataSource dataSource) {
-        DataSource pool = dataSource;
-        for (int depth = 0; depth < DEPTH_MAX && sizeOf(pool) == 0; depth++) {
-            BeanWrapperImpl properties = new BeanWrapperImpl(pool);
-            Optional<DataSource> behind = TARGETS.stream()
-                    .filter(properties::isReadableProperty)
-                    .map(properties::getPropertyValue)
-                    .filter(DataSource.class::isInstance)
-                    .map(DataSource.class::cast)
-                    .findFirst();
-            if (behind.isEmpty()) {
-                return pool;
-            }
-            pool = behind.get();
-        }
-        return pool;
-    }
-
-    /** The size of the pool; 0 if it is unknown. */
-    public int size() {
-        return sizeOf(pool);
-    }
-
-    /** 0 if it does not tell. */
-    private static int sizeOf(DataSource pool) {
-        BeanWrapperImpl properties = new BeanWrapperImpl(pool);
-        return SIZES.stream()
-                .filter(properties::isReadableProperty)
-                .map(properties::getPropertyValue)
-                .filter(Integer.class::isInstance)
-                .mapToInt(Integer.class::cast)
-                .findFirst()
-                .orElse(0);
+    private int size() {
+        return PoolSettings.size(pool);
     }
 }

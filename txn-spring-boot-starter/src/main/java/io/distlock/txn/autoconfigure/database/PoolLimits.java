@@ -22,6 +22,6 @@ public final class PoolLimits {
 
     /** Returns the same limit for a pool and for its wrappers. */
     public JoinedWorkLimit of(DataSource dataSource) {
-        return limits.computeIfAbsent(JoinedWorkLimit.poolOf(dataSource), JoinedWorkLimit::new);
+        return limits.computeIfAbsent(PoolSettings.poolOf(dataSource), JoinedWorkLimit::new);
     }
 }

@@ -97,7 +97,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         JoinedPool pool = database.pool();
         if (isJoining()) {
             JoinedWorkLimit limit = setup.limits().apply(database.front());
-            SiblingGuard.check(thread, pool.participant(), limit::size, work::lockWaits);
+            SiblingGuard.check(thread, pool.participant(), limit.firstCalls(), work::lockWaits);
             permits.add(limit.enter(transaction.remaining()));
         }
         used.put(pool, database);

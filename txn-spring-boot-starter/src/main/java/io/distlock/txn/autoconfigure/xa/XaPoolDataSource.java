@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.distlock.txn.autoconfigure.database.FirstCallLimit;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.txn.autoconfigure.database.XaResources;
@@ -30,6 +31,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
 
     private final XADataSource database;
     private final HikariDataSource pool;
+    private final FirstCallLimit firstCalls;
     private final Supplier<XaTransactionManager> transactions;
     private final XaResources resources;
     private final Consumer<String> configureDriver;
@@ -60,6 +62,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         super(() -> named(participant.get()), pool, transactions, pool::evictConnection, carriesDecisions);
         this.database = database;
         this.pool = pool;
+        this.firstCalls = new FirstCallLimit(pool, pool::getMaximumPoolSize);
         this.transactions = transactions;
         this.resources = resources;
         this.configureDriver = configureDriver;
@@ -70,7 +73,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
     public Connection getConnection() throws SQLException {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
         if (current != null) {
-            SiblingGuard.check(current, participant(), pool::getMaximumPoolSize, () -> transactions
+            SiblingGuard.check(current, participant(), firstCalls, () -> transactions
                     .get()
                     .of(current.transaction())
                     .lockWaits());

@@ -1,0 +1,60 @@
+package io.distlock.txn.autoconfigure.database;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.beans.BeanWrapperImpl;
+
+/** Reads the current settings of the common connection pools, without depending on them. Stateless. */
+final class PoolSettings {
+
+    /** As HikariCP, DBCP, Tomcat and Druid, UCP and C3P0, and H2 call it. */
+    private static final List<String> SIZES =
+            List.of("maximumPoolSize", "maxTotal", "maxActive", "maxPoolSize", "maxConnections");
+
+    /** As HikariCP, DBCP, Tomcat and Druid, and C3P0 call it, in milliseconds. */
+    private static final List<String> TIMEOUTS =
+            List.of("connectionTimeout", "maxWaitMillis", "maxWait", "checkoutTimeout");
+
+    private static final List<String> TARGETS = List.of("targetDataSource", "dataSource");
+    private static final int DEPTH_MAX = 10;
+
+    private PoolSettings() {}
+
+    /** Returns the pool behind the proxies of a data source. */
+    static DataSource poolOf(DataSource dataSource) {
+        DataSource pool = dataSource;
+        for (int depth = 0; depth < DEPTH_MAX && size(pool) == 0; depth++) {
+            Optional<DataSource> behind = read(pool, TARGETS, DataSource.class);
+            if (behind.isEmpty()) {
+                return pool;
+            }
+            pool = behind.get();
+        }
+        return pool;
+    }
+
+    /** Returns the maximum number of connections, which is not positive if it is unknown or unlimited. */
+    static int size(DataSource pool) {
+        return read(pool, SIZES, Integer.class).orElse(0);
+    }
+
+    /** Returns how long the pool lets a caller wait for a connection; empty if that is unknown or unlimited. */
+    static Optional<Duration> timeout(DataSource pool) {
+        return read(pool, TIMEOUTS, Number.class)
+                .map(Number::longValue)
+                .filter(millis -> millis > 0)
+                .map(Duration::ofMillis);
+    }
+
+    private static <T> Optional<T> read(DataSource pool, List<String> names, Class<T> type) {
+        BeanWrapperImpl properties = new BeanWrapperImpl(pool);
+        return names.stream()
+                .filter(properties::isReadableProperty)
+                .map(properties::getPropertyValue)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
+    }
+}
