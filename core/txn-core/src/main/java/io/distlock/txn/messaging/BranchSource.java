@@ -29,6 +29,7 @@ final class BranchSource implements MessageSource {
 
     private static final int FOUND_PER_DESTINATION_MAX = 5000;
     private static final int PAGE_SIZE = 500;
+    private static final int HINTS_PER_STEP = WAITING_MAX / 10;
     private static final int POSTPONEMENTS_PER_STEP = 50;
     private static final int RESUMPTIONS_MAX = 5;
     /** Limits the rows that a poll reads per second while a backlog does not move. */
@@ -113,9 +114,9 @@ final class BranchSource implements MessageSource {
         while (!aborted.isEmpty()) {
             aborted.remove().run();
         }
-        while (waiting.size() < WAITING_MAX && !hints.isEmpty()) {
+        for (int i = 0; i < HINTS_PER_STEP && waiting.size() < WAITING_MAX && !hints.isEmpty(); i++) {
             Row row = hints.remove();
-            mayLoad |= !loaded.containsKey(row.branch) && waiting.putIfAbsent(row.branch, row) == null;
+            mayLoad |= mayWait(row) && !loaded.containsKey(row.branch) && waiting.putIfAbsent(row.branch, row) == null;
         }
         if (!delivered.isEmpty() && nanoTime.getAsLong() - flushNanos >= 0) {
             complete();
@@ -139,7 +140,7 @@ final class BranchSource implements MessageSource {
         long now = nanoTime.getAsLong();
         long wait = Math.min(Math.min(renewalNanos - now, nextPageNanos - now), probeNanos - now);
         wait = delivered.isEmpty() ? wait : Math.min(wait, flushNanos - now);
-        return mayLoad || !failed.isEmpty() ? 0 : wait;
+        return mayLoad || !failed.isEmpty() || (!hints.isEmpty() && waiting.size() < WAITING_MAX) ? 0 : wait;
     }
 
     @Override
@@ -192,7 +193,7 @@ final class BranchSource implements MessageSource {
     private void found(OutboxTable.Entry entry) {
         try {
             Row row = new Row(entry.branch(), MessageLines.head(entry.content()).lane(), entry.length(), false, 0);
-            if (waiting.size() < WAITING_MAX
+            if (mayWait(row)
                     && foundByDestination.getOrDefault(row.destination, 0) < FOUND_PER_DESTINATION_MAX
                     && !loaded.containsKey(row.branch)
                     && waiting.putIfAbsent(row.branch, row) == null) {
@@ -201,6 +202,11 @@ final class BranchSource implements MessageSource {
         } catch (IllegalStateException e) {
             relay.warnings().warn("Messages of branch %s cannot be delivered".formatted(entry.branch()), e);
         }
+    }
+
+    /** Half of the room is kept for destinations that respond. */
+    private boolean mayWait(Row row) {
+        return waiting.size() < (outages.room(row.allowance()) > 0 ? WAITING_MAX : WAITING_MAX / 2);
     }
 
     private void load() throws Exception {
@@ -275,10 +281,9 @@ final class BranchSource implements MessageSource {
     }
 
     private void dispatch(Row row, MessageLines.Head head, List<StoredMessage> messages) {
-        relay.dispatcher().add(new Delivery(messages, head.attempts() > 0, () -> true, result -> {
-            if (result.delivered() > 0 || result.isRejected()) {
-                outages.responded(row.destination);
-                mayLoad |= !waiting.isEmpty();
+        relay.dispatcher().add(new Delivery(messages, head.attempts() > 0, () -> true, () -> responded(row), result -> {
+            if (result.isRejected()) {
+                responded(row);
             }
             if (result.delivered() == messages.size()) {
                 delivered(row);
@@ -297,6 +302,11 @@ final class BranchSource implements MessageSource {
             Duration delay = MessageSource.backoff(relay.retryInterval(), Math.max(attempts, 1));
             failed.add(new Failure(row, remaining, delay.minus(relay.retryInterval())));
         }));
+    }
+
+    private void responded(Row row) {
+        mayLoad |= !outages.responds(row.destination) && !waiting.isEmpty();
+        outages.responded(row.destination);
     }
 
     private void delivered(Row row) {

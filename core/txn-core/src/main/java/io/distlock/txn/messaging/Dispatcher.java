@@ -204,6 +204,7 @@ final class Dispatcher {
             progress.mayArriveLater |= publication.mayArriveLater() && !sender.isRejection(cause);
             failed(entry, cause);
         } else {
+            progress.delivery.onAcknowledged().run();
             offerNext(progress);
         }
         endIfDone(progress);

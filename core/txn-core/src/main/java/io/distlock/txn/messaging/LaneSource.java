@@ -423,12 +423,13 @@ final class LaneSource implements MessageSource {
     }
 
     private void dispatch(Batch batch, List<StoredMessage> messages, boolean isRetry, Consumer<Delivery.Result> onEnd) {
-        relay.dispatcher().add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), result -> {
-            onEnd.accept(result);
-            if (result.mayArriveLater()) {
-                late.unanswered(batch.lane, nanoTime.getAsLong());
-            }
-        }));
+        relay.dispatcher()
+                .add(new Delivery(messages, isRetry, () -> Lane.isIn(batch.lane, lease.active()), () -> {}, result -> {
+                    onEnd.accept(result);
+                    if (result.mayArriveLater()) {
+                        late.unanswered(batch.lane, nanoTime.getAsLong());
+                    }
+                }));
     }
 
     private void occupy(Batch batch) {

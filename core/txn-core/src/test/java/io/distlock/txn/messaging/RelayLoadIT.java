@@ -2,10 +2,14 @@ package io.distlock.txn.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.txn.BranchId;
+import io.distlock.txn.TransactionId;
 import io.distlock.txn.tcc.OutboxTable.Backlog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +80,54 @@ class RelayLoadIT extends RelayFixture {
 
         assertThat(published).containsAll(ORDERS);
         assertThat(unanswered.values()).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void destinationRespondsAlthoughItsRowsWaitForAnother() throws Exception {
+        Instance one = new Instance(false);
+        silentTemplate = "mirror";
+        for (String value : ORDERS) {
+            transactions
+                    .inTransaction(connection -> {
+                        LocalMessages local = one.participant.local(UnaryOperator.identity(), random);
+                        for (String template : List.of("t", "mirror")) {
+                            local.add(
+                                    connection,
+                                    id -> new StoredMessage(
+                                            id, "test", template, "orders", Map.of("key", value, "value", value)));
+                        }
+                        local.write(connection);
+                        return local;
+                    })
+                    .committed();
+        }
+
+        one.work();
+
+        assertThat(published).containsExactlyElementsOf(ORDERS);
+    }
+
+    @Test
+    void backlogOfOneDestinationLeavesRoomForOthers() throws Exception {
+        Instance one = new Instance(false);
+        silentTemplate = "mirror";
+        commitEach(one, "mirror", values("silent-", 20));
+        one.work();
+        String lane = MessageLines.head(
+                        one.tables.branches().oldestHeads(1).get(0).content())
+                .lane();
+        for (int batch = 0; batch < 11; batch++) {
+            for (int i = 1; i <= 10_000; i++) {
+                TransactionId id = new TransactionId("00000000000000c0", "00000000000000c1", 10_000L * batch + i);
+                one.relay.committed(new BranchId(id, "1", "messages"), lane, 100);
+            }
+            var unused = one.run.step();
+        }
+
+        commitEach(one, "t", List.of("healthy"));
+        var unused = one.run.step();
+
+        assertThat(published).containsExactly("healthy");
     }
 
     @Test
