@@ -90,7 +90,7 @@ public final class ForcedOutcomes {
                 return AutoCommittedWrite.execute(insert);
             }
         });
-        var unused = activity.use();
+        activity.use();
     }
 
     /**

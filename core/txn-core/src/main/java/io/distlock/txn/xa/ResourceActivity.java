@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class ResourceActivity {
     private volatile long usedNanos;
     private volatile long listedNanos;
     private volatile boolean hadBranches;
+    private volatile boolean hasDisconnected;
     private volatile @Nullable Sharing sharing;
     private volatile SharedListings.@Nullable Server server;
 
@@ -44,13 +46,20 @@ final class ResourceActivity {
         sharing = new Sharing(listings, disconnect);
     }
 
-    /** Records a branch or a command. Returns whether the resource has been left to its server's listing until now. */
-    boolean use() {
+    /** Records a branch or a command. */
+    void use() {
         usedNanos = nanoTime.getAsLong();
         uses.incrementAndGet();
-        boolean wasShared = server != null;
         server = null;
-        return wasShared;
+    }
+
+    /** Records a new branch. It must not prepare without a session for phase two, and its vote needs the current identity. Blocks. */
+    void opening() throws XAException {
+        use();
+        if (hasDisconnected) {
+            sessions.ensureOpen();
+            hasDisconnected = false;
+        }
     }
 
     Mark mark() {
@@ -82,7 +91,7 @@ final class ResourceActivity {
     /** Records a listing of the resource itself. Blocks. */
     void listed(boolean hasBranches) throws Exception {
         if (hasBranches || hadBranches) {
-            var unused = use();
+            use();
         }
         hadBranches = hasBranches;
         listedNanos = nanoTime.getAsLong();
@@ -99,7 +108,9 @@ final class ResourceActivity {
     private void disconnect(SharedListings.Server known) {
         Sharing shared = sharing;
         if (shared != null) {
-            sessions.closeUnused(known.isWatchedBy(sessions) ? 1 : 0);
+            boolean isWatching = known.isWatchedBy(sessions);
+            hasDisconnected |= !isWatching;
+            sessions.closeUnused(isWatching ? 1 : 0);
             shared.disconnect().run();
         }
     }

@@ -123,9 +123,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
 
     XaBranch open(Transaction transaction, XAResource resource, XaBranch.Release release, boolean releasedAtPrepare)
             throws XAException {
-        if (activity.use()) {
-            sessions.refreshIdentity(); // the vote names the database
-        }
+        activity.opening();
         BranchId id = transaction.enlist(name);
         XaBranch branch = new XaBranch(id, transaction, releasedAtPrepare);
         try {
@@ -296,7 +294,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     }
 
     private void complete(BranchId branch, Order order) throws Exception {
-        var unused = activity.use();
+        activity.use();
         sessions.call(branch, in(order));
     }
 
@@ -450,7 +448,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     public List<InDoubtBranch> inDoubt(int limit) throws Exception {
         sessions.closeIdle();
         if (!live.isEmpty() || replicas.hasPending()) {
-            var unused = activity.use();
+            activity.use();
         }
         if (activity.isIdleAndEmpty()) {
             return List.of();
@@ -474,7 +472,7 @@ public final class XaParticipant implements OnePhaseParticipant, AutoCloseable {
     @Override
     public BranchesBelow below(TransactionId transaction, String branch) throws Exception {
         Predicate<BranchId> isBelow = one -> one.transaction().equals(transaction) && one.isBelow(branch);
-        var unused = activity.use();
+        activity.use();
         Set<BranchId> ours = new LinkedHashSet<>();
         Map<BranchId, BranchStatus> others = new LinkedHashMap<>();
         for (Xid listed : replicas.list(isBelow)) {

@@ -354,16 +354,24 @@ final class XaSessions implements DatabaseWrites.Database, AutoCloseable {
         return known != null ? known : DatabaseInstanceId.digest("unidentified " + name);
     }
 
-    /** Reads the location and the scope again if they are old. A failure leaves that to recovery. */
-    void refreshIdentity() {
-        if (nanoTime.getAsLong() - locatedNanos > LOCATION_AGE_MAX_NANOS) {
-            try {
-                var unused = inSession(session -> session);
-            } catch (InterruptedException e) {
+    /** Opens a session unless there is one, which also reads the location and the scope again. */
+    void ensureOpen() throws XAException {
+        if (open() > 0 && nanoTime.getAsLong() - locatedNanos <= LOCATION_AGE_MAX_NANOS) {
+            return;
+        }
+        try {
+            var unused = inSession(session -> session);
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
-            } catch (Exception e) {
-                log.debug("Cannot identify database '{}' again", name, e);
             }
+            throw SqlXaResource.failure(
+                    XAException.XAER_RMFAIL,
+                    new SQLException(
+                            "No connection to '%s' can be opened to complete the branch: %s"
+                                    .formatted(name, e.getMessage()),
+                            "08001",
+                            e));
         }
     }
 

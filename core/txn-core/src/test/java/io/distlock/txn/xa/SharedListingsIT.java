@@ -99,6 +99,22 @@ class SharedListingsIT {
     }
 
     @Test
+    void branchDoesNotBeginWithoutASessionForPhaseTwo() throws Exception {
+        passesFor(Duration.ofMinutes(1));
+        String reachable = third.url;
+        third.url = server.jdbcUrl("missing");
+
+        for (int call = 0; call < 2; call++) {
+            assertThatException()
+                    .isThrownBy(
+                            () -> PreparedCall.prepare(third.participant, reachable, "INSERT INTO entry VALUES (1)"))
+                    .withMessageContaining("to complete the branch");
+        }
+
+        assertThat(server.preparedTransactions()).isZero();
+    }
+
+    @Test
     void slowPassNoticesADatabaseThatHasMoved() throws Exception {
         passesFor(Duration.ofMinutes(1));
         try (DatabaseServer other = DatabaseServer.start()) {

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ final class HikariPools {
         HikariDataSource pool = (HikariDataSource) reserved;
         if (pool.getDataSource() != null) {
             pool.setDataSource(new NetworkTimeoutLogin(pool.getDataSource(), timeout));
+        }
+    }
+
+    static void shareHousekeeper(DataSource reserved, ScheduledExecutorService executor) {
+        HikariDataSource pool = (HikariDataSource) reserved;
+        if (pool.getScheduledExecutor() == null) {
+            pool.setScheduledExecutor(executor);
         }
     }
 

@@ -4,6 +4,7 @@ import io.distlock.concurrent.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.springframework.util.ClassUtils;
@@ -63,6 +64,12 @@ public final class ReservedPool implements AutoCloseable {
     /** Ends calls to a server that no longer responds, unless the driver has its own timeout. Call it before first use. */
     public ReservedPool withNetworkTimeout(Duration timeout) {
         HikariPools.limitNetworkWaits(dataSource, timeout);
+        return this;
+    }
+
+    /** Runs the pool's periodic tasks on a shared executor, unless it has inherited one. Call it before first use. */
+    public ReservedPool withHousekeeper(ScheduledExecutorService executor) {
+        HikariPools.shareHousekeeper(dataSource, executor);
         return this;
     }
 

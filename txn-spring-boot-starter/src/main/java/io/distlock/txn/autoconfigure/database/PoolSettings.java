@@ -7,7 +7,7 @@ import javax.sql.DataSource;
 import org.springframework.beans.BeanWrapperImpl;
 
 /** Reads the current settings of the common connection pools, without depending on them. Stateless. */
-final class PoolSettings {
+public final class PoolSettings {
 
     /** As HikariCP, DBCP, Tomcat and Druid, UCP and C3P0, and H2 call it. */
     private static final List<String> SIZES =
@@ -17,13 +17,14 @@ final class PoolSettings {
     private static final List<String> TIMEOUTS =
             List.of("connectionTimeout", "maxWaitMillis", "maxWait", "checkoutTimeout");
 
+    private static final List<String> MINIMUMS = List.of("minimumIdle", "minIdle");
     private static final List<String> TARGETS = List.of("targetDataSource", "dataSource");
     private static final int DEPTH_MAX = 10;
 
     private PoolSettings() {}
 
     /** Returns the pool behind the proxies of a data source. */
-    static DataSource poolOf(DataSource dataSource) {
+    public static DataSource poolOf(DataSource dataSource) {
         DataSource pool = dataSource;
         for (int depth = 0; depth < DEPTH_MAX && size(pool) == 0; depth++) {
             Optional<DataSource> behind = read(pool, TARGETS, DataSource.class);
@@ -36,7 +37,7 @@ final class PoolSettings {
     }
 
     /** Returns the maximum number of connections, which is not positive if it is unknown or unlimited. */
-    static int size(DataSource pool) {
+    public static int size(DataSource pool) {
         return read(pool, SIZES, Integer.class).orElse(0);
     }
 
@@ -46,6 +47,11 @@ final class PoolSettings {
                 .map(Number::longValue)
                 .filter(millis -> millis > 0)
                 .map(Duration::ofMillis);
+    }
+
+    /** Whether the pool is known to close all its connections while it is idle. */
+    static boolean emptiesWhenIdle(DataSource pool) {
+        return read(pool, MINIMUMS, Integer.class).equals(Optional.of(0));
     }
 
     private static <T> Optional<T> read(DataSource pool, List<String> names, Class<T> type) {

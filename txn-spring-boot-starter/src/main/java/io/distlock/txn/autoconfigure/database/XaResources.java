@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.database;
 
-import io.distlock.spring.jdbc.ReservedPool;
+import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.MigrationRecovery;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.xa.ReplicaRule;
@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 
@@ -27,7 +31,9 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
     private final int sessions;
     private final Supplier<? extends Collection<?>> resourceBeans;
     private final Map<String, XaResourceBean> resources = new ConcurrentHashMap<>();
-    private final Map<String, Supplier<Optional<ReservedPool>>> sessionPools = new ConcurrentHashMap<>();
+    private final Map<String, Pool> pools = new ConcurrentHashMap<>();
+    private final ScheduledThreadPoolExecutor housekeeper =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.numbered("distlock-txn-sessions-housekeeper-"));
     private final SharedListings listings = new SharedListings(System::nanoTime);
 
     /**
@@ -39,6 +45,9 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
         this.prefix = prefix;
         this.sessions = sessions;
         this.resourceBeans = resourceBeans;
+        housekeeper.setRemoveOnCancelPolicy(true);
+        housekeeper.setKeepAliveTime(1, TimeUnit.SECONDS);
+        housekeeper.allowCoreThreadTimeOut(true);
     }
 
     /** Creates those of an application, whose names begin with its own by default. */
@@ -62,10 +71,18 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
         return participant;
     }
 
-    /** Registers a pool, whose source opens sessions in the reserved pool if there is one, and otherwise in the application's. */
-    public XaParticipant registerPool(String bean, XaSource source, Supplier<Optional<ReservedPool>> reserved) {
-        sessionPools.put(bean, reserved);
-        return register(bean, source, false);
+    /**
+     * Records that a resource is a pool of the application.
+     *
+     * @param disconnect closes the connections that the resource's source keeps; empty if it borrows them from the application's pool
+     */
+    public void addPool(String bean, DataSource pool, Supplier<Optional<Runnable>> disconnect) {
+        pools.put(bean, new Pool(pool, disconnect));
+    }
+
+    /** Returns the executor that the pools of sessions share. Its thread ends with the last of them. */
+    public ScheduledExecutorService housekeeper() {
+        return housekeeper;
     }
 
     /** Closes what was opened for a resource. */
@@ -95,15 +112,18 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
         return new ArrayList<>(resources.values());
     }
 
-    /** A session in the application's pool is kept, because the calls that wait for phase two could exhaust that pool. */
+    /**
+     * Phase two must be able to connect whenever the application can. So a session is kept if the application keeps connections too, or if it
+     * comes from the application's pool.
+     */
     private void shareListings(XaResourceBean resource) {
-        Supplier<Optional<ReservedPool>> reserved = sessionPools.get(resource.bean());
-        if (reserved == null) {
-            listings.add(resource.participant(), () -> {});
-        } else {
-            reserved.get().ifPresent(pool -> listings.add(resource.participant(), pool::disconnect));
+        Pool pool = pools.get(resource.bean());
+        if (pool != null && PoolSettings.emptiesWhenIdle(PoolSettings.poolOf(pool.dataSource()))) {
+            pool.disconnect().get().ifPresent(disconnect -> listings.add(resource.participant(), disconnect));
         }
     }
+
+    private record Pool(DataSource dataSource, Supplier<Optional<Runnable>> disconnect) {}
 
     private String name(String bean) {
         String name = (prefix.isBlank() ? bean : prefix + ":" + bean).replaceAll("[^A-Za-z0-9._:-]", "-");

@@ -38,9 +38,10 @@ final class JoinedDatabase implements AutoCloseable {
         this.target = target;
         this.carriesDecisions = properties.carryDecisions();
         this.reserved =
-                SingletonSupplier.of(() -> ReservedPool.like(target, SESSIONS, properties.sessions(), SESSION_TIMEOUT));
-        this.pool = new JoinedPool(
-                resources.registerPool(name, JoinedPool.sessionsOf(this::openSession), reserved::obtain), target);
+                SingletonSupplier.of(() -> ReservedPool.like(target, SESSIONS, properties.sessions(), SESSION_TIMEOUT)
+                        .map(sessions -> sessions.withHousekeeper(resources.housekeeper())));
+        this.pool = new JoinedPool(resources.register(name, JoinedPool.sessionsOf(this::openSession), false), target);
+        resources.addPool(name, target, () -> reserved.obtain().map(sessions -> sessions::disconnect));
     }
 
     String name() {
