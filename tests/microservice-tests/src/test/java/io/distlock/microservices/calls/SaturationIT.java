@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,8 @@ class SaturationIT {
     private static final int FIRST_CALLS = 8;
     private static final int POPULAR = 0;
     private static final AtomicInteger ARRIVED = new AtomicInteger();
+
+    private static final CompletableFuture<Void> QUOTE = new CompletableFuture<>();
 
     private static Cluster cluster;
     private static ConfigurableApplicationContext order;
@@ -146,6 +149,23 @@ class SaturationIT {
         queueForPopularItem(service, 2 * POOL_SIZE, FIRST_CALLS + 3);
     }
 
+    @Test
+    void callsThatHaveReturnedTheirConnectionsAreNotLimited() throws Exception {
+        List<Future<?>> readers = IntStream.range(0, 2 * POOL_SIZE)
+                .<Future<?>>mapToObj(i -> place(() -> post("stock", "/quotes")))
+                .toList();
+
+        try {
+            Cluster.eventually(() -> assertThat(ARRIVED).hasValue(readers.size()));
+        } finally {
+            QUOTE.complete(null);
+        }
+
+        for (Future<?> reader : readers) {
+            reader.get();
+        }
+    }
+
     private Future<?> holdPopularItem(String service) {
         CompletableFuture<Void> holds = new CompletableFuture<>();
         Future<?> holder = place(() -> {
@@ -184,10 +204,14 @@ class SaturationIT {
     }
 
     private static void take(String service, int item) {
+        post(service, "/items/" + item);
+    }
+
+    private static void post(String service, String path) {
         order.getBean(RestClient.Builder.class)
                 .build()
                 .post()
-                .uri(Cluster.address(called.get(service)) + "/items/" + item)
+                .uri(Cluster.address(called.get(service)) + path)
                 .retrieve()
                 .toBodilessEntity();
     }
@@ -208,6 +232,13 @@ class SaturationIT {
 
         Service(JdbcTemplate jdbc) {
             this.jdbc = jdbc;
+        }
+
+        @PostMapping("/quotes")
+        void quote() {
+            jdbc.queryForList("SELECT sold FROM item");
+            ARRIVED.incrementAndGet();
+            QUOTE.join();
         }
 
         @PostMapping("/items/{id}")

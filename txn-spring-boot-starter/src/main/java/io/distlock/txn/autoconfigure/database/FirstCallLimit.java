@@ -27,14 +27,19 @@ public final class FirstCallLimit {
     private static final int UNLIMITED = 1_000_000;
 
     private final DataSource pool;
-    private final IntSupplier capacity;
+    private final IntSupplier share;
     private final Permits permits = new Permits();
     private final Set<TransactionId> admitted = ConcurrentHashMap.newKeySet();
 
-    /** @param capacity how many connections distributed transactions may currently take; not positive if that is unknown */
-    public FirstCallLimit(DataSource pool, IntSupplier capacity) {
+    /** Creates the limit of a pool that distributed transactions may use in full. */
+    public FirstCallLimit(DataSource pool) {
+        this(pool, () -> Integer.MAX_VALUE);
+    }
+
+    /** @param share how many connections a {@link JoinedWorkLimit} leaves to distributed transactions, or {@link Integer#MAX_VALUE} */
+    FirstCallLimit(DataSource pool, IntSupplier share) {
         this.pool = pool;
-        this.capacity = capacity;
+        this.share = share;
     }
 
     int poolSize() {
@@ -42,7 +47,7 @@ public final class FirstCallLimit {
     }
 
     /**
-     * Waits for a permit as long as the pool would wait for a connection, and at most until the deadline. A call needs none while another
+     * Waits for a permit as long as the call would wait for a connection, and at most until the deadline. A call needs none while another
      * call of its transaction, which may be waiting for it, has one.
      *
      * @return releases the permit; must be run once
@@ -52,7 +57,7 @@ public final class FirstCallLimit {
         if (admitted.contains(id)) {
             return () -> {};
         }
-        int limit = limitOf(capacity.getAsInt());
+        int limit = limitOf(Math.min(poolSize(), share.getAsInt()));
         permits.resize(limit);
         try {
             if (!permits.tryAcquire(0, TimeUnit.MILLISECONDS)) {
@@ -70,9 +75,10 @@ public final class FirstCallLimit {
     }
 
     private void await(Duration remaining, String resource, int limit) throws SQLException, InterruptedException {
-        long millis = Math.min(
-                remaining.toMillis(),
-                PoolSettings.timeout(pool).orElse(remaining).toMillis());
+        Duration timeout = share.getAsInt() == Integer.MAX_VALUE
+                ? PoolSettings.timeout(pool).orElse(remaining)
+                : remaining;
+        long millis = Math.min(remaining.toMillis(), timeout.toMillis());
         if (!permits.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
             throw CallProblem.POOL_EXHAUSTED.rejection(SQLTransientConnectionException::new, resource, millis, limit);
         }

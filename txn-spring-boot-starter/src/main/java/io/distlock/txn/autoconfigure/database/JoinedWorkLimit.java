@@ -26,7 +26,11 @@ public final class JoinedWorkLimit {
 
     JoinedWorkLimit(DataSource pool) {
         this.pool = pool;
-        this.firstCalls = new FirstCallLimit(pool, () -> Math.min(size(), limit));
+        this.firstCalls = new FirstCallLimit(pool, () -> limit);
+    }
+
+    public boolean isRestricted() {
+        return places != null;
     }
 
     /** The stricter limit for incoming calls, which they pass before this one. */

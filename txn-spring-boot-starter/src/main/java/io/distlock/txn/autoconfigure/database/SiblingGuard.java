@@ -14,12 +14,13 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps an incoming call from waiting for an earlier call of its own transaction. That call is a separate prepared branch, which keeps its
- * row locks, and on some servers its connection, until this one has ended. A call without such a sibling passes the {@link FirstCallLimit}.
+ * row locks, and on some servers its connection, until this one has ended. A call without such a sibling has a permit of the {@link FirstCallLimit} while it has a connection.
  * Confined to the thread of the call.
  */
 public final class SiblingGuard implements JoinedResource {
@@ -29,32 +30,36 @@ public final class SiblingGuard implements JoinedResource {
 
     private final IncomingCall call;
     private final XaParticipant resource;
+    private final FirstCallLimit firstCalls;
     private boolean hasChecked;
+    private boolean isFirst;
+    private int connections;
     private @Nullable Runnable permit;
 
-    private SiblingGuard(IncomingCall call, XaParticipant resource) {
+    private SiblingGuard(IncomingCall call, XaParticipant resource, FirstCallLimit firstCalls) {
+        this.firstCalls = firstCalls;
         this.call = call;
         this.resource = resource;
     }
 
-    /** Checks before the first connection of an incoming call, and may block. If there are siblings, it ensures that lock waits have a limit. */
+    /** Checks before the first connection of an incoming call. If there are siblings, it ensures that lock waits have a limit. */
     public static void check(
             ThreadTransaction current, XaParticipant resource, FirstCallLimit firstCalls, Supplier<LockWaits> lockWaits)
             throws SQLException {
         if (!(current.transaction() instanceof IncomingCall call) || ThreadTransaction.isEnding(call)) {
             return;
         }
-        SiblingGuard guard = (SiblingGuard) current.joined(resource, () -> new SiblingGuard(call, resource));
+        SiblingGuard guard =
+                (SiblingGuard) current.joined(resource, () -> new SiblingGuard(call, resource, firstCalls));
         if (guard.hasChecked) {
             return;
         }
         List<BranchId> siblings = call.isFirst() ? List.of() : guard.findSiblings(firstCalls.poolSize());
-        if (siblings.isEmpty()) {
-            guard.permit = firstCalls.enter(call, resource.name());
-            guard.hasChecked = true;
+        guard.hasChecked = true;
+        guard.isFirst = siblings.isEmpty();
+        if (guard.isFirst) {
             return;
         }
-        guard.hasChecked = true;
         lockWaits.get().limit(LOCK_WAIT);
         lockWaits.get().follows(siblings);
         if (!call.knowsEarlierWrites()) {
@@ -63,17 +68,41 @@ public final class SiblingGuard implements JoinedResource {
         }
     }
 
+    /** Returns the guard that {@link #check} has created. */
+    public static Optional<SiblingGuard> of(ThreadTransaction current, XaParticipant resource) {
+        return current.joined(resource).filter(SiblingGuard.class::isInstance).map(SiblingGuard.class::cast);
+    }
+
+    /** Precedes the borrowing of a connection, which counts until {@link #returned} or the end of the call. May block. */
+    public void borrowing() throws SQLException {
+        if (isFirst && permit == null) {
+            permit = firstCalls.enter(call, resource.name());
+        }
+        connections++;
+    }
+
+    public void returned() {
+        if (connections > 0 && --connections == 0) {
+            release();
+        }
+    }
+
     @Override
     public void ended() {
-        if (permit != null) {
-            permit.run();
-            permit = null;
-        }
+        isFirst = false;
+        release();
     }
 
     @Override
     public void closed() {
         ended();
+    }
+
+    private void release() {
+        if (permit != null) {
+            permit.run();
+            permit = null;
+        }
     }
 
     /** @param poolSize 0 if it is unknown */

@@ -98,6 +98,9 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         if (isJoining()) {
             JoinedWorkLimit limit = setup.limits().apply(database.front());
             SiblingGuard.check(thread, pool.participant(), limit.firstCalls(), work::lockWaits);
+            if (limit.isRestricted()) {
+                borrowing(pool); // a place lasts for the whole call
+            }
             permits.add(limit.enter(transaction.remaining()));
         }
         used.put(pool, database);
@@ -124,6 +127,19 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     @Override
     public void beforeStatement() {
         locals.beforeStatement();
+    }
+
+    @Override
+    public void borrowing(JoinedPool pool) throws SQLException {
+        SiblingGuard guard = SiblingGuard.of(thread, pool.participant()).orElse(null);
+        if (guard != null) {
+            guard.borrowing();
+        }
+    }
+
+    @Override
+    public void returned(JoinedPool pool) {
+        SiblingGuard.of(thread, pool.participant()).ifPresent(SiblingGuard::returned);
     }
 
     @Override

@@ -62,7 +62,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         super(() -> named(participant.get()), pool, transactions, pool::evictConnection, carriesDecisions);
         this.database = database;
         this.pool = pool;
-        this.firstCalls = new FirstCallLimit(pool, pool::getMaximumPoolSize);
+        this.firstCalls = new FirstCallLimit(pool);
         this.transactions = transactions;
         this.resources = resources;
         this.configureDriver = configureDriver;
@@ -77,6 +77,10 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
                     .get()
                     .of(current.transaction())
                     .lockWaits());
+            SiblingGuard guard = SiblingGuard.of(current, participant()).orElse(null);
+            if (guard != null) {
+                guard.borrowing(); // its branch keeps the connection
+            }
         }
         return super.getConnection();
     }
@@ -88,6 +92,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
                 name,
                 XaSource.of(new PoolCredentialsXaDataSource(database, pool)),
                 database.getClass().getName().startsWith(RELEASING_DRIVER)));
+        resources.addPool(name, pool, () -> Optional.of(() -> {}));
         if (pool.getPoolName() == null) {
             pool.setPoolName(name);
         }

@@ -364,7 +364,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         }
         JoinedBranch branch = work.branchOf(pool).orElse(null);
         if (branch == null) {
-            BorrowedConnection connection = hasOwnTransaction ? BorrowedConnection.of(pool.getConnection()) : own();
+            BorrowedConnection connection = hasOwnTransaction ? borrow() : own();
             if (!hasOwnTransaction) {
                 restoreLockWait();
                 own = null;
@@ -396,9 +396,19 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         return branch.get().borrowed();
     }
 
+    private BorrowedConnection borrow() throws SQLException {
+        work.context().borrowing(pool);
+        try {
+            return BorrowedConnection.of(pool.getConnection());
+        } catch (SQLException | RuntimeException e) {
+            work.context().returned(pool);
+            throw e;
+        }
+    }
+
     private BorrowedConnection own() throws SQLException {
         if (own == null) {
-            own = BorrowedConnection.of(pool.getConnection());
+            own = borrow();
         }
         return own;
     }
@@ -546,6 +556,10 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
             }
             if (borrowed != null) {
                 restoreOrDiscard(borrowed);
+            }
+        } finally {
+            if (borrowed != null) {
+                work.context().returned(pool);
             }
         }
     }

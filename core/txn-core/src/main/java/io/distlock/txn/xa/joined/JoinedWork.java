@@ -46,6 +46,12 @@ public final class JoinedWork {
         /** Called before a statement is created, or joined work unwraps the driver's connection. */
         void beforeStatement();
 
+        /** Called before a connection is borrowed from the pool. May block. */
+        default void borrowing(JoinedPool pool) throws SQLException {}
+
+        /** Called when a connection that has not become that of a branch is back in the pool. */
+        default void returned(JoinedPool pool) {}
+
         /** The log, if the branch of this pool can record the decision instead of being prepared. */
         Optional<JdbcDecisionLog> logIn(JoinedPool pool);
 
