@@ -6,6 +6,7 @@ import io.distlock.lock.LockRequest;
 import io.distlock.lock.OnBusy;
 import io.distlock.lock.OnLost;
 import io.distlock.lock.ReleaseTime;
+import io.distlock.spring.spel.ConditionExpression;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;

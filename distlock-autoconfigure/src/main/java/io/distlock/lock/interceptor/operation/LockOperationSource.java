@@ -8,6 +8,7 @@ import io.distlock.lock.OnBusy;
 import io.distlock.lock.VersionOptions;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.settings.DurationAttribute;
+import io.distlock.spring.spel.ConditionExpression;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.spring.spel.MethodExpression;

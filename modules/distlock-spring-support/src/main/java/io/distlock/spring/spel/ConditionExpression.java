@@ -1,13 +1,12 @@
-package io.distlock.lock.interceptor.operation;
+package io.distlock.spring.spel;
 
-import io.distlock.spring.spel.MethodExpression;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The expression that says whether a call needs the lock. */
+/** The expression that says whether an annotation applies to a call. */
 public record ConditionExpression(MethodExpression expression) {
 
-    /** @throws DistributedLockConfigurationException if it can never give a boolean */
+    /** Throws the exception of its scope if it can never give a boolean. */
     public ConditionExpression {
         Class<?> type = expression.type().toClass();
         if (!type.isAssignableFrom(Boolean.class) && type != boolean.class) {
