@@ -14,7 +14,7 @@
   <logger name="io.distlock.txn.autoconfigure.http.servlet.JettyThreadsWarning" level="WARN"/>
   <logger name="org.springframework.context" level="ERROR"/>
   <logger name="io.distlock.txn.autoconfigure.joined.WrapperCheck" level="WARN"/>
-  <logger name="io.distlock.txn.autoconfigure.idempotency.RequestStores" level="WARN"/>
+  <logger name="io.distlock.txn.autoconfigure.idempotency" level="WARN"/>
   <logger name="io.distlock.txn.autoconfigure.local.LocalTransactionBranch" level="WARN"/>
   <logger name="io.distlock.txn.autoconfigure.database.ReplicationCheck" level="WARN"/>
   <logger name="io.distlock.txn.autoconfigure.tcc.TccAdvisor" level="WARN"/>

@@ -35,4 +35,16 @@ public @interface Idempotent {
      * ExpressionVariable} beans. No part may be null or blank, and text may have at most 255 characters.
      */
     String key();
+
+    /**
+     * SpEL expression whose value a repeat must share with the first call, such as {@code #event.data}. By default, all arguments are
+     * compared. The expression of the key compares nothing else. The principal is always compared.
+     */
+    String compare() default "";
+
+    /**
+     * SpEL expression that decides whether the annotation applies to a call, such as {@code #requestId != null}. If it is false, the method
+     * runs without a key and leaves no record.
+     */
+    String condition() default "";
 }

@@ -68,7 +68,10 @@ class DuplicateRequestsTests {
         ResponseEntity<String> first = post("repeated", new Payment("repeated", 30));
 
         assertThat(first.getStatusCode().value()).isEqualTo(200);
-        assertThat(post("repeated", new Payment("repeated", 30)).getBody()).isEqualTo(first.getBody());
+        assertThat(first.getHeaders().getFirst("Idempotent-Replayed")).isNull();
+        ResponseEntity<String> repeat = post("repeated", new Payment("repeated", 30));
+        assertThat(repeat.getBody()).isEqualTo(first.getBody());
+        assertThat(repeat.getHeaders().getFirst("Idempotent-Replayed")).isEqualTo("true");
         assertThat(paymentsOf("repeated")).isOne();
     }
 
@@ -82,6 +85,7 @@ class DuplicateRequestsTests {
         });
 
         assertThat(meanwhile.getStatusCode().value()).isEqualTo(409);
+        assertThat(meanwhile.getHeaders().getFirst("Retry-After")).isEqualTo("1");
         assertThat(post("running", new Payment("mistakes", 31)).getStatusCode().value())
                 .isEqualTo(422);
         assertThat(post(null, payment).getStatusCode().value()).isEqualTo(400);
@@ -102,6 +106,17 @@ class DuplicateRequestsTests {
     }
 
     @Test
+    void payloadMayChangeAndKeyMayBeMissing() {
+        Payment payment = new Payment("webhook", 1);
+
+        payments.receive(new Webhook("event", 1, payment));
+        payments.receive(new Webhook("event", 2, payment));
+        payments.topUp(null, payment);
+
+        assertThat(paymentsOf("webhook")).isEqualTo(2);
+    }
+
+    @Test
     void doubleSubmitOfOneUserIsRejected() {
         signIn("alice");
         forms.submit(new Payment("form", 1));
@@ -110,6 +125,16 @@ class DuplicateRequestsTests {
         signIn("bob");
         forms.submit(new Payment("form", 1));
         assertThat(paymentsOf("form")).isEqualTo(2);
+    }
+
+    @Test
+    void correctedFormIsProcessed() {
+        signIn("carol");
+        forms.submit(new Payment("corrected", -1));
+
+        forms.submit(new Payment("corrected", 1));
+
+        assertThat(paymentsOf("corrected")).isEqualTo(2);
     }
 
     private static void signIn(String user) {
@@ -142,6 +167,8 @@ class DuplicateRequestsTests {
 
     record Receipt(UUID id, int amount) {}
 
+    record Webhook(String id, int attempt, Payment payment) {}
+
     @Service
     static class PaymentService {
 
@@ -159,6 +186,24 @@ class DuplicateRequestsTests {
                     .params(id, payment.account(), payment.amount())
                     .update();
             return new Receipt(id, payment.amount());
+        }
+
+        @Idempotent(name = "webhook", key = "#event.id", compare = "#event.payment")
+        @Transactional
+        public void receive(Webhook event) {
+            insert(event.payment());
+        }
+
+        @Idempotent(name = "top-up", key = "#requestId", condition = "#requestId != null")
+        @Transactional
+        public void topUp(@Nullable String requestId, Payment payment) {
+            insert(payment);
+        }
+
+        private void insert(Payment payment) {
+            jdbc.sql("INSERT INTO payment (account, amount) VALUES (?, ?)")
+                    .params(payment.account(), payment.amount())
+                    .update();
         }
     }
 
@@ -192,7 +237,7 @@ class DuplicateRequestsTests {
 
         @DistributedLock(
                 name = "submit-payment",
-                key = "#user",
+                key = "#user + ':' + #payment.account + ':' + #payment.amount",
                 waitTime = "0s",
                 minHoldTime = "${forms.repeat-after:1m}")
         public void submit(Payment payment) {

@@ -20,7 +20,7 @@ class Shipments {
 
     @KafkaListener(topics = "orders", groupId = "shipments")
     @Idempotent(name = "ship", key = "#messageId")
-    @Transactional
+    @Transactional(rollbackFor = Exception.class)
     public void ship(@Payload String order, @Header(TransactionalMessages.MESSAGE_ID_HEADER) String messageId) {
         jdbc.sql("INSERT INTO shipment (order_id) VALUES (?)").param(order).update();
     }

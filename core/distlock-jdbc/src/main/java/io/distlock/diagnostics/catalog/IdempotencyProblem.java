@@ -1,6 +1,7 @@
 package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
+import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.STRICT;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
@@ -17,6 +18,69 @@ public enum IdempotencyProblem implements Problem {
             "txn.autoconfigure.idempotency.CurrentPrincipal",
             "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name.",
             "Let it implement AuthenticatedPrincipal or UserDetails."),
+
+    /**
+     * The user has no name, or is named by the {@code toString()} of an application class. Users without a name get each other's results for
+     * the same key. If the text changes, as with a token's expiry, a repeated call is rejected as that of another user.
+     */
+    UNSTABLE_PRINCIPAL(
+            "idempotency.unstable-principal",
+            WARN,
+            "txn.autoconfigure.idempotency.CurrentPrincipal",
+            "@Idempotent cannot tell users apart reliably, because %s.",
+            "Give the principal a name of its own, for example through AuthenticatedPrincipal or the sub claim, or pass a Principal argument."),
+
+    /**
+     * An {@code @Idempotent} method declares a checked exception that commits its transaction. That uses up the key without a result, so every
+     * retry or redelivery is rejected.
+     */
+    CHECKED_EXCEPTION(
+            "idempotency.checked-exception",
+            WARN,
+            "txn.autoconfigure.idempotency.CommittedFailureCheck",
+            "The @Idempotent method '%s' declares %s, which commits its transaction and uses up the key.",
+            "Use @Transactional(rollbackFor = Exception.class)."),
+
+    /** A call has thrown an exception that does not roll its transaction back. Its key is used up, so every retry or redelivery is rejected. */
+    COMMITTED_FAILURE(
+            "idempotency.committed-failure",
+            WARN,
+            "txn.autoconfigure.idempotency.CommittedFailureCheck",
+            "The @Idempotent method '%s' has thrown %s, which does not roll back. Its key is used up, and repeats are rejected.",
+            "If such a call should be repeatable, list the exception in rollbackFor."),
+
+    /**
+     * A call has the key of an earlier one, but other arguments or another principal, and is rejected. Either a client has reused its key, or
+     * the payload of a true repeat changes between attempts.
+     */
+    OTHER_REQUEST(
+            "idempotency.other-request",
+            NEVER_REJECTED,
+            "txn.autoconfigure.idempotency.RequestReader",
+            "A call of '%s' was rejected, because its key was used with other arguments or by another principal.",
+            "If a repeat can differ, as in a time or a count of attempts, name what must be the same in the attribute 'compare'."),
+
+    /**
+     * A method changes one of its arguments, as MyBatis and JPA do when they set a generated ID. A repeat does not run the method, so its caller
+     * finds the argument unchanged.
+     */
+    CHANGES_ARGUMENT(
+            "idempotency.changes-argument",
+            WARN,
+            "txn.autoconfigure.idempotency.RequestReader",
+            "The @Idempotent method '%s' changes its argument '%s', which does not happen in a repeated call.",
+            "If the caller reads a value such as a generated ID from it, return that value instead."),
+
+    /**
+     * The key is an object with a field that is zero, false or empty. If a deployment adds such a field, every key changes, and the repeat of
+     * an earlier request runs again.
+     */
+    OBJECT_KEY(
+            "idempotency.object-key",
+            WARN,
+            "txn.autoconfigure.idempotency.RequestReader",
+            "The key of '%s' is an object, so a repeat runs again after a deployment that changes its fields.",
+            "Name the parts instead, as in {#key.tenant, #key.id}. That changes the keys once."),
 
     /** Two methods have the same name in {@code @Idempotent}. Only one of them runs for each key. */
     SAME_NAME(
@@ -54,6 +118,17 @@ public enum IdempotencyProblem implements Problem {
             "A repeated call of '%s' gets another result, because %s is lost or changed in JSON.",
             "Declare its exact type, and remove Jackson annotations that shorten, mask or ignore it. Apply those to a response class that"
                     + " the caller creates."),
+
+    /**
+     * A restored result differs from the original in a field, although it may be equal by {@code equals}. Typical are an entity's collections
+     * and associations with {@code @JsonIgnore}. The caller of a repeat finds them empty.
+     */
+    RESULT_INCOMPLETE(
+            "idempotency.result-incomplete",
+            WARN,
+            "txn.autoconfigure.idempotency.StoredResults",
+            "A repeated call of '%s' gets an incomplete result, because %s is not restored from JSON.",
+            "Return a record with the data that the caller needs, or make the field transient if no caller reads it."),
 
     /** The class of a result has lost or renamed a field since the first call. A repeated call gets no value for it. */
     FIELD_REMOVED(

@@ -121,6 +121,17 @@ public enum TccProblem implements Problem {
             "Arguments of '%s' do not reach confirm and cancel unchanged: argument %s is lost or changed in JSON.",
             "Declare its exact type, pass it as a separate parameter, or make the field transient if it is not needed."),
 
+    /**
+     * A try changes one of its arguments, as MyBatis and JPA do when they set a generated ID. Arguments are recorded before the try, so
+     * confirm and cancel get the former value, and may update no row.
+     */
+    TRY_CHANGES_ARGUMENT(
+            "tcc.try-changes-argument",
+            WARN,
+            "txn.tcc.TccBranchParticipant",
+            "The try of '%s' changes its argument '%s', but confirm and cancel get it as it was before.",
+            "If they need a value such as a generated ID, return it from the try, and add an Optional of it to the parameters of both."),
+
     /** The class of an argument has lost or renamed a field since the try. Confirm or cancel runs without its value. */
     FIELD_REMOVED(
             "tcc.field-removed",

@@ -58,11 +58,13 @@ public final class RequestTable {
      * Reserves the key in the connection's transaction, which must roll back after an exception.
      *
      * @param waitTime rounded up to seconds
+     * @param onMismatch runs before the exception if the earlier call differs
      * @return the stored result of an earlier call; empty if this call is the first
      * @throws RequestInProgressException if another transaction holds the key for too long
      * @throws IdempotencyKeyReusedException if the earlier call differs, or has no result
      */
-    public Optional<String> claim(Request request, Duration retention, Duration waitTime) throws SQLException {
+    public Optional<String> claim(Request request, Duration retention, Duration waitTime, Runnable onMismatch)
+            throws SQLException {
         try {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 if (insert(request, retention, waitTime)) {
@@ -70,7 +72,7 @@ public final class RequestTable {
                 }
                 Row row = find(request, waitTime);
                 if (row != null && !row.isExpired()) {
-                    return Optional.of(resultOf(row, request));
+                    return Optional.of(resultOf(row, request, onMismatch));
                 }
                 if (row != null && replaceExpired(request, retention, waitTime)) {
                     return Optional.empty();
@@ -81,9 +83,13 @@ public final class RequestTable {
                 throw e;
             }
         }
-        throw new RequestInProgressException(
+        throw inProgress(request.name());
+    }
+
+    public static RequestInProgressException inProgress(String name) {
+        return new RequestInProgressException(
                 "Another call of '%s' with this key is still running or in doubt, or has just ended. Retry with the same key"
-                        .formatted(request.name()));
+                        .formatted(name));
     }
 
     /** Whether InnoDB has rolled back the transaction that claimed the key, as after a deadlock, and has begun another one. */
@@ -105,7 +111,7 @@ public final class RequestTable {
         try (PreparedStatement update = connection.prepareStatement(
                 "UPDATE distlock_txn_request SET result = ?, expires_at = %s WHERE id = ? AND result IS NULL"
                         .formatted(dialect.nowPlusMillis()))) {
-            update.setString(1, result);
+            update.setString(1, request.recordOf(result));
             update.setLong(2, retention.toMillis());
             update.setString(3, request.id());
             if (update.executeUpdate() == 0) {
@@ -200,8 +206,9 @@ public final class RequestTable {
         return dialect.platform().equals(platform);
     }
 
-    private static String resultOf(Row row, Request request) {
-        if (!row.fingerprint().equals(request.fingerprint())) {
+    private static String resultOf(Row row, Request request, Runnable onMismatch) {
+        if (!request.repeats(row.fingerprint(), row.result())) {
+            onMismatch.run();
             throw new IdempotencyKeyReusedException(
                     "The key was already used for '%s' with other arguments, or by another principal"
                             .formatted(request.name()));

@@ -11,6 +11,9 @@ import java.lang.annotation.Target;
  *
  * <p>Takes the arguments of the try and possibly, first or last, a {@link io.distlock.txn.BranchId}; returns nothing; neither private
  * nor static.
+ *
+ * <p>After those arguments it may take an {@code Optional} of the try's result, such as a generated ID, which is then recorded too. It is
+ * empty if the try returned null, or ran before the confirm took it.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,6 +1,7 @@
 package io.distlock.txn.tcc;
 
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
@@ -13,6 +14,7 @@ import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.spi.Vote;
 import io.distlock.txn.tcc.codec.ArgumentCodec;
 import io.distlock.txn.tcc.codec.ArgumentRecord;
+import io.distlock.txn.tcc.codec.ArgumentSnapshot;
 import io.distlock.txn.tcc.codec.ArgumentWarnings;
 import io.distlock.txn.tcc.codec.ResultCodec;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
     private final Optional<ResultCodec> results;
     private final CompensationOrder order;
     private final TriedHere tried;
+    private final Problems problems;
 
     /** Null unless this is a compensating step whose effects are outside the database. */
     private final @Nullable StepClaims claims;
@@ -61,6 +64,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
                         new ResultCodec(codec(methods.participant() + " (result)", List.of(type), options, problems)));
         this.order = new CompensationOrder(steps);
         this.tried = tried;
+        this.problems = problems;
         this.claims = methods.isCompensating() && fence instanceof IntentFence
                 ? new StepClaims(steps, options.callTimeout())
                 : null;
@@ -84,7 +88,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
                 : BranchFence.Guard.NONE;
         Callable<BranchFence.Returned> attempt = () -> fence.attempt(
                 new BranchFence.Attempt(branch, encoded, transaction::remaining, guard, isRetry),
-                () -> returned(call.proceed(methods.attempt().arguments(branch, recorded)), encoded),
+                () -> returned(proceed(call, branch, recorded), encoded),
                 canceller(branch));
         BranchFence.Returned returned = claims == null ? attempt.call() : claims.runTry(branch, attempt);
         tried.isPrepared(branch, returned.arguments());
@@ -214,6 +218,17 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
         return new ArgumentCodec(name, types, options.argumentsLengthMax(), new ArgumentWarnings(name, problems));
     }
 
+    private @Nullable Object proceed(TryCall call, BranchId branch, List<@Nullable Object> recorded) throws Exception {
+        ArgumentSnapshot before = ArgumentSnapshot.of(methods.reliesOnArguments() ? recorded : List.of());
+        Object result = call.proceed(methods.attempt().arguments(branch, recorded));
+        before.changed()
+                .ifPresent(index -> problems.report(
+                        TccProblem.TRY_CHANGES_ARGUMENT,
+                        name(),
+                        methods.attempt().recordedNames().get(index)));
+        return result;
+    }
+
     private BranchFence.Returned returned(@Nullable Object result, String arguments) {
         return new BranchFence.Returned(
                 result,
@@ -223,7 +238,7 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
     private void confirm(BranchId branch, String text) throws Exception {
         BoundMethod confirm = methods.confirm();
         if (confirm != null) {
-            invoke(confirm, branch, codec.decodeFor(branch, text));
+            invoke(confirm, branch, text);
         } else if (ArgumentRecord.field(text, CompensationOrder.FIELD).isEmpty()) {
             throw new IllegalStateException(
                     "Branch %s needs its @Confirm method, because it was recorded before its try became a compensating step"
@@ -232,18 +247,16 @@ final class TccBranchParticipant implements TransactionParticipant, ManualSettle
     }
 
     private BranchFence.Ending canceller(BranchId branch) {
-        BranchFence.Ending cancel = text -> cancel(branch, text);
+        BranchFence.Ending cancel = text -> invoke(methods.cancel(), branch, text);
         StepClaims exclusive = claims;
         return exclusive == null ? cancel : text -> exclusive.runCancel(branch, cancel);
     }
 
-    private void cancel(BranchId branch, String text) throws Exception {
+    private void invoke(BoundMethod method, BranchId branch, String text) throws Exception {
         List<@Nullable Object> arguments = new ArrayList<>(codec.decodeFor(branch, text));
-        results.ifPresent(recorder -> arguments.add(recorder.readFrom(branch, text)));
-        invoke(methods.cancel(), branch, arguments);
-    }
-
-    private void invoke(BoundMethod method, BranchId branch, List<@Nullable Object> arguments) throws Exception {
+        if (methods.takesResult(method)) {
+            arguments.add(results.orElseThrow().readFrom(branch, text));
+        }
         BoundMethod.invoke(method.method(), target.get(), method.arguments(branch, arguments));
     }
 

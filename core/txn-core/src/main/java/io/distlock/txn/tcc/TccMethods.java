@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 
@@ -28,15 +29,39 @@ record TccMethods(String participant, BoundMethod attempt, @Nullable BoundMethod
             requireVoid(confirm);
         }
         requireVoid(cancel);
+        if (confirm != null
+                && Stream.of(confirm, cancel)
+                                .flatMap(ending -> ending.optionalAfter(attempt.recorded()).stream())
+                                .distinct()
+                                .count()
+                        > 1) {
+            throw new IllegalArgumentException("%s and %s must take the result of their try as the same type"
+                    .formatted(confirm.describe(), cancel.describe()));
+        }
     }
 
     boolean isCompensating() {
         return confirm == null;
     }
 
-    /** The type in which the try's result is recorded; empty if the cancel does not take it. */
+    /** The type in which the try's result is recorded; empty if neither the confirm nor the cancel takes it. */
     Optional<JavaType> recordedResult() {
-        return cancel.optionalAfter(attempt.recorded());
+        return endings()
+                .flatMap(ending -> ending.optionalAfter(attempt.recorded()).stream())
+                .findFirst();
+    }
+
+    boolean takesResult(BoundMethod ending) {
+        return ending.optionalAfter(attempt.recorded()).isPresent();
+    }
+
+    /** Whether the confirm or the cancel gets nothing but the arguments as they were before the try. */
+    boolean reliesOnArguments() {
+        return !endings().allMatch(this::takesResult);
+    }
+
+    private Stream<BoundMethod> endings() {
+        return Stream.concat(Stream.ofNullable(confirm), Stream.of(cancel));
     }
 
     private static void requireVoid(BoundMethod method) {

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the tries of one class, and what belongs to each. Confined to one thread. */
@@ -54,7 +53,7 @@ final class TccScanner {
                                 .formatted(attempt.describe(), participant));
             }
             BoundMethod confirm = confirmOf(attempt, annotation);
-            BoundMethod cancel = cancelOf(attempt, annotation);
+            BoundMethod cancel = partner(attempt, annotation.cancel(), cancels, "Cancel");
             unused.remove(confirm);
             unused.remove(cancel);
             found.add(new TccMethods(participant, attempt, confirm, cancel));
@@ -93,7 +92,7 @@ final class TccScanner {
 
     private @Nullable BoundMethod confirmOf(BoundMethod attempt, Try annotation) {
         if (!annotation.compensating()) {
-            return partner(attempt, annotation.confirm(), confirms, "Confirm", method -> false);
+            return partner(attempt, annotation.confirm(), confirms, "Confirm");
         }
         if (!annotation.confirm().isEmpty()) {
             throw new IllegalArgumentException(attempt.describe()
@@ -102,26 +101,23 @@ final class TccScanner {
         return null;
     }
 
-    private BoundMethod cancelOf(BoundMethod attempt, Try annotation) {
-        BoundMethod cancel = partner(
-                attempt, annotation.cancel(), cancels, "Cancel", method -> method.optionalAfter(attempt.recorded())
-                        .isPresent());
-        cancel.optionalAfter(attempt.recorded()).ifPresent(result -> {
+    private BoundMethod partner(BoundMethod attempt, String name, List<BoundMethod> all, String what) {
+        BoundMethod partner = select(attempt, name, all, what);
+        partner.optionalAfter(attempt.recorded()).ifPresent(result -> {
             if (!attempt.returns(type, result)) {
                 throw new IllegalArgumentException("%s takes the result of its try as Optional<%s>, but %s returns %s"
                         .formatted(
-                                cancel.describe(),
+                                partner.describe(),
                                 result.toCanonical(),
                                 attempt.describe(),
                                 attempt.method().getGenericReturnType().getTypeName()));
             }
         });
-        return cancel;
+        return partner;
     }
 
-    /** @param alsoFits accepts a method if none has exactly the parameters of the try */
-    private static BoundMethod partner(
-            BoundMethod attempt, String name, List<BoundMethod> all, String what, Predicate<BoundMethod> alsoFits) {
+    /** Prefers a method with exactly the parameters of the try to one that also takes its result. */
+    private static BoundMethod select(BoundMethod attempt, String name, List<BoundMethod> all, String what) {
         List<BoundMethod> candidates = all.stream()
                 .filter(method -> name.isEmpty() || method.method().getName().equals(name))
                 .toList();
@@ -136,14 +132,18 @@ final class TccScanner {
         return candidates.stream()
                 .filter(method -> method.recorded().equals(attempt.recorded()))
                 .findFirst()
-                .or(() -> candidates.stream().filter(alsoFits).findFirst())
-                .orElseThrow(() -> new IllegalArgumentException("@%s of %s must take its parameters %s, but %s takes %s"
-                        .formatted(
-                                what,
-                                attempt.describe(),
-                                names(attempt),
-                                candidates.get(0).describe(),
-                                names(candidates.get(0)))));
+                .or(() -> candidates.stream()
+                        .filter(method ->
+                                method.optionalAfter(attempt.recorded()).isPresent())
+                        .findFirst())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "@%s of %s must take its parameters %s, but %s takes %s. An Optional of the try's result may follow them"
+                                .formatted(
+                                        what,
+                                        attempt.describe(),
+                                        names(attempt),
+                                        candidates.get(0).describe(),
+                                        names(candidates.get(0)))));
     }
 
     private static List<String> names(BoundMethod method) {

@@ -34,13 +34,13 @@ class RequestTableIT {
                 table.create();
                 table.requireReadable();
 
-                assertThat(table.claim(request, EXPIRED, LONG)).isEmpty();
+                assertThat(table.claim(request, EXPIRED, LONG, () -> {})).isEmpty();
                 assertThat(table.purge(10, LONG)).isOne();
-                assertThat(table.claim(request, EXPIRED, LONG)).isEmpty();
-                assertThat(table.claim(request, LONG, LONG)).isEmpty();
+                assertThat(table.claim(request, EXPIRED, LONG, () -> {})).isEmpty();
+                assertThat(table.claim(request, LONG, LONG, () -> {})).isEmpty();
                 assertThat(table.hasLostClaim(request)).isFalse();
                 table.complete(request, "done", LONG);
-                assertThat(table.claim(request, LONG, LONG)).contains("done");
+                assertThat(table.claim(request, LONG, LONG, () -> {})).contains("done");
             }
         }
     }

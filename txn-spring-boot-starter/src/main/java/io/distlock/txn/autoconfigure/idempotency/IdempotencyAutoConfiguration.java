@@ -62,6 +62,13 @@ public final class IdempotencyAutoConfiguration {
 
         @Bean
         @ConditionalOnMissingBean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static RepeatQueueAdvisor idempotentRepeatQueueAdvisor(BeanFactory beans) {
+            return new RepeatQueueAdvisor(beans);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
         RequestStores idempotentRequestStores(
                 IdempotencyProperties properties, ConfigurableListableBeanFactory beans, Environment environment) {
             return new RequestStores(properties, beans, environment);

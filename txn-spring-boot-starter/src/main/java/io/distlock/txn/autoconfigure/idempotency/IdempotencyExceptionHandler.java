@@ -6,6 +6,7 @@ import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.RequestInProgressException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
@@ -20,6 +21,9 @@ final class IdempotencyExceptionHandler {
     /** Spring Framework 6 and 7 have different constants for it. */
     private static final int UNPROCESSABLE_CONTENT = 422;
 
+    /** Short, because the next attempt waits for the first call again. */
+    private static final String RETRY_AFTER_SECONDS = "1";
+
     @ExceptionHandler(InvalidIdempotencyKeyException.class)
     ResponseEntity<ProblemDetail> invalid(Exception failure) throws Exception {
         return ProblemAnswer.of(
@@ -28,10 +32,13 @@ final class IdempotencyExceptionHandler {
 
     @ExceptionHandler(RequestInProgressException.class)
     ResponseEntity<ProblemDetail> inProgress(Exception failure) throws Exception {
-        return ProblemAnswer.of(
+        ResponseEntity<ProblemDetail> answer = ProblemAnswer.of(
                 failure,
                 HttpStatus.CONFLICT,
                 "A request with this idempotency key is still being processed. Retry with the same key.");
+        return ResponseEntity.status(answer.getStatusCode())
+                .header(HttpHeaders.RETRY_AFTER, RETRY_AFTER_SECONDS)
+                .body(answer.getBody());
     }
 
     @ExceptionHandler(IdempotencyKeyReusedException.class)

@@ -1,21 +1,33 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import io.distlock.spring.spel.ConditionExpression;
 import io.distlock.txn.IdempotencyKeyReusedException;
 import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.RequestInProgressException;
 import io.distlock.txn.autoconfigure.idempotency.CallCounter.Result;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.idempotency.Request;
+import io.distlock.txn.idempotency.RequestTable;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Runs or replays the calls of one method, inside the method's transaction. Thread-safe. */
+/** Runs or replays the calls of one method. Thread-safe. */
 final class IdempotentMethod {
+
+    /** What reports the problems of calls. */
+    record Checks(RollbackCheck rollbacks, CommittedFailureCheck failures) {}
+
+    /** An attribute of the invocation, with the time that it has waited for its turn. */
+    private static final String WAITED = IdempotentMethod.class.getName() + ".waited";
 
     private record Claim(Request request, Optional<String> storedResult) {}
 
@@ -23,46 +35,113 @@ final class IdempotentMethod {
     private final StoredResults results;
     private final RequestStore store;
     private final CallCounter counter;
-    private final RollbackCheck rollbacks;
+    private final Checks checks;
+    private final Optional<ConditionExpression> condition;
 
     IdempotentMethod(
+            Optional<ConditionExpression> condition,
             RequestReader requests,
             StoredResults results,
             RequestStore store,
             CallCounter counter,
-            RollbackCheck rollbacks) {
+            Checks checks) {
+        this.condition = condition;
         this.requests = requests;
         this.results = results;
         this.store = store;
         this.counter = counter;
-        this.rollbacks = rollbacks;
+        this.checks = checks;
     }
 
     String name() {
-        return requests.name();
+        return requests.key().name();
     }
 
+    /** Runs outside the method's transaction. Within that of a caller, waiting saves no connection, and the key may be that caller's. */
+    @Nullable
+    Object queue(MethodInvocation invocation) throws Throwable {
+        boolean isInTransaction = TransactionSynchronizationManager.isActualTransactionActive()
+                || ThreadTransaction.current().isPresent();
+        Optional<String> id =
+                isInTransaction || !store.queuesRepeats() ? Optional.empty() : idOf(invocation.getArguments());
+        if (id.isEmpty()) {
+            return invocation.proceed();
+        }
+
+        long start = System.nanoTime();
+        Runnable turn = awaitTurn(id.get());
+        try {
+            if (invocation instanceof ProxyMethodInvocation proxied) {
+                proxied.setUserAttribute(WAITED, Duration.ofNanos(System.nanoTime() - start));
+            }
+            return invocation.proceed();
+        } finally {
+            turn.run();
+        }
+    }
+
+    /** Runs inside the method's transaction. */
     @Nullable
     Object invoke(MethodInvocation invocation) throws Throwable {
         TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
-        int branches = orRollBack(status, rollbacks::before);
+        if (!orRollBack(status, () -> applies(invocation.getArguments()))) {
+            return invocation.proceed();
+        }
+        int branches = orRollBack(status, checks.rollbacks()::before);
         Claim claim = orRollBack(status, () -> claim(invocation, status));
         if (claim.storedResult().isPresent()) {
             counter.count(name(), Result.REPLAYED);
-            return results.read(claim.storedResult().get());
+            Object replayed = results.read(claim.storedResult().get());
+            ReplayHeader.record(true);
+            return replayed;
         }
         counter.count(name(), Result.EXECUTED);
+        ReplayHeader.record(false);
+        Runnable argumentCheck = requests.watch(invocation.getArguments());
         Object result = proceed(invocation, claim.request(), status);
         if (!status.isRollbackOnly()) {
-            var unused = orRollBack(status, () -> complete(claim.request(), result, status, branches));
+            var unused = orRollBack(status, () -> {
+                argumentCheck.run();
+                return complete(claim.request(), result, status, branches);
+            });
         }
         return result;
+    }
+
+    private boolean applies(@Nullable Object[] arguments) {
+        return condition.isEmpty() || condition.get().test(arguments);
+    }
+
+    /** Empty if the call has no valid key. That is reported inside the transaction, which an expression may also need. */
+    private Optional<String> idOf(@Nullable Object[] arguments) {
+        try {
+            return applies(arguments) ? Optional.of(requests.key().idOf(arguments)) : Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Runnable awaitTurn(String id) {
+        try {
+            Optional<Runnable> turn = store.awaitTurn(id);
+            if (turn.isPresent()) {
+                return turn.get();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        counter.count(name(), Result.REJECTED);
+        throw RequestTable.inProgress(name());
     }
 
     private Claim claim(MethodInvocation invocation, TransactionStatus status) {
         try {
             Request request = requests.read(invocation.getArguments());
-            return new Claim(request, store.claim(request));
+            Duration waited = invocation instanceof ProxyMethodInvocation proxied
+                            && proxied.getUserAttribute(WAITED) instanceof Duration time
+                    ? time
+                    : Duration.ZERO;
+            return new Claim(request, store.claim(request, waited, requests::reportMismatch));
         } catch (InvalidIdempotencyKeyException | RequestInProgressException | IdempotencyKeyReusedException e) {
             counter.count(name(), Result.REJECTED);
             if (e instanceof IdempotencyKeyReusedException && status.isRollbackOnly()) {
@@ -84,12 +163,13 @@ final class IdempotentMethod {
             if (!status.isRollbackOnly() && store.hasLostClaim(request)) {
                 status.setRollbackOnly();
             }
+            checks.failures().failed(e);
             throw e;
         }
     }
 
     private String complete(Request request, @Nullable Object result, TransactionStatus status, int branches) {
-        rollbacks.after(branches);
+        checks.rollbacks().after(branches);
         if (result != null && !BeanUtils.isSimpleValueType(result.getClass())) {
             status.flush(); // JPA sets the version and timestamps of a returned entity only then
         }

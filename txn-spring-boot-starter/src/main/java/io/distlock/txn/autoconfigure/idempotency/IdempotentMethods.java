@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.spel.ConditionExpression;
 import io.distlock.spring.spel.ExpressionScope;
 import io.distlock.spring.spel.ExpressionVariables;
 import io.distlock.spring.spel.MethodExpression;
@@ -13,7 +14,9 @@ import io.distlock.txn.tcc.TccAnnotations;
 import io.distlock.txn.tcc.codec.ReplayCodec;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.GenericTypeResolver;
@@ -61,22 +64,37 @@ final class IdempotentMethods {
         }
         MergedAnnotation<Idempotent> annotation = IdempotentAnnotation.on(method, type);
         String name = nameOf(annotation, method, type);
-        MethodExpression key = MethodExpression.parse(
-                ExpressionScope.of(
-                        Idempotent.class,
-                        method,
-                        MethodParameters.of(method, annotation.getSource()),
-                        ExpressionVariables.of(beans),
-                        ApplicationProblems.of(beans)),
-                "key",
-                annotation.getString("key"));
         Problems problems = ApplicationProblems.of(beans);
+        ExpressionScope scope = ExpressionScope.of(
+                Idempotent.class,
+                method,
+                MethodParameters.of(method, annotation.getSource()),
+                ExpressionVariables.of(beans),
+                problems);
+        Function<String, Optional<MethodExpression>> optional =
+                attribute -> Optional.of(annotation.getString(attribute))
+                        .filter(text -> !text.isEmpty())
+                        .map(text -> MethodExpression.parse(scope, attribute, text));
+        RequestKey key = new RequestKey(
+                environment.getProperty("spring.application.name", ""),
+                name,
+                MethodExpression.parse(scope, "key", annotation.getString("key")));
+        RequestReader requests =
+                new RequestReader(key, new RequestParameters(method), optional.apply("compare"), problems);
+        StoredResults results = new StoredResults(name, codecOf(name, method, type), problems);
+
+        MethodTransactions transactions = new MethodTransactions(beans);
+        RequestStore store = stores.of(transactions.dataSourceOf(method, type));
+        CommittedFailureCheck failures =
+                new CommittedFailureCheck(name, transactions.attributeOf(method, type), problems);
+        failures.checkDeclared(method, type);
         return new IdempotentMethod(
-                new RequestReader(environment.getProperty("spring.application.name", ""), name, key, method, problems),
-                new StoredResults(name, codecOf(name, method, type), problems),
-                stores.of(new MethodTransactions(beans).dataSourceOf(method, type)),
+                optional.apply("condition").map(ConditionExpression::new),
+                requests,
+                results,
+                store,
                 beans.getBeanProvider(CallCounter.class).getIfAvailable(() -> (operation, result) -> {}),
-                new RollbackCheck(name, problems));
+                new IdempotentMethod.Checks(new RollbackCheck(name, problems), failures));
     }
 
     private String nameOf(MergedAnnotation<Idempotent> annotation, Method method, Class<?> type) {

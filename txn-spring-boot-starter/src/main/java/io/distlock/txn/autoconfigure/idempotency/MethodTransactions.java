@@ -35,7 +35,7 @@ final class MethodTransactions extends TransactionAspectSupport {
         }
     }
 
-    DataSource dataSourceOf(Method method, Class<?> type) {
+    TransactionAttribute attributeOf(Method method, Class<?> type) {
         TransactionAttributeSource attributes = getTransactionAttributeSource();
         TransactionAttribute attribute = attributes == null ? null : attributes.getTransactionAttribute(method, type);
         if (attribute == null
@@ -47,7 +47,11 @@ final class MethodTransactions extends TransactionAspectSupport {
                     "Add @Transactional, also beside @DistributedTransaction. It must not be read-only, and its propagation must"
                             + " require a transaction.");
         }
-        TransactionManager selected = determineTransactionManager(attribute, type);
+        return attribute;
+    }
+
+    DataSource dataSourceOf(Method method, Class<?> type) {
+        TransactionManager selected = determineTransactionManager(attributeOf(method, type), type);
         DataSource dataSource = selected instanceof PlatformTransactionManager manager
                 ? ManagerDataSource.of(manager).orElse(null)
                 : null;

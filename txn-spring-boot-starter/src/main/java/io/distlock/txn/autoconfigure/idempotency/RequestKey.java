@@ -5,6 +5,7 @@ import io.distlock.spring.spel.MethodExpression;
 import io.distlock.txn.InvalidIdempotencyKeyException;
 import io.distlock.txn.idempotency.Request;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.expression.spel.SpelNode;
@@ -18,14 +19,30 @@ import org.springframework.util.ObjectUtils;
 /** Evaluates the key expression of one method, and rejects keys that would not identify a request. Thread-safe. */
 final class RequestKey {
 
+    private final String service;
     private final String name;
     private final MethodExpression key;
     private final List<MethodExpression> operands = new ArrayList<>();
 
-    RequestKey(String name, MethodExpression key) {
+    RequestKey(String service, String name, MethodExpression key) {
+        this.service = service;
         this.name = name;
         this.key = key;
         addOperands(key.root(), key.types().scope());
+    }
+
+    String service() {
+        return service;
+    }
+
+    /** The name of the operation. */
+    String name() {
+        return name;
+    }
+
+    /** Returns the {@link Request#id} of a call. */
+    String idOf(@Nullable Object[] arguments) {
+        return Request.idOf(service, name, of(Arrays.asList(arguments)));
     }
 
     @Nullable

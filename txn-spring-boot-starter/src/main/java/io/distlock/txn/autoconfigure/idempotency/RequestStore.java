@@ -1,12 +1,16 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
+import io.distlock.spring.jdbc.DataSourceKind;
+import io.distlock.txn.autoconfigure.database.PoolSettings;
 import io.distlock.txn.idempotency.Request;
 import io.distlock.txn.idempotency.RequestTable;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -19,24 +23,52 @@ final class RequestStore {
 
     private static final String TASK = "Recording a request in distlock_txn_request";
 
+    private static final Duration WAIT_MIN = Duration.ofSeconds(1);
+    private static final int USUAL_POOL_SIZE = 10;
+
     private interface Step<T> {
         T run(RequestTable table) throws SQLException;
     }
 
     private final DataSource dataSource;
     private final IdempotencyProperties properties;
+    private final boolean isOneDatabase;
+    private final RepeatQueue repeats = new RepeatQueue();
+    private final AtomicInteger claiming = new AtomicInteger();
 
     RequestStore(DataSource dataSource, IdempotencyProperties properties) {
         this.dataSource = dataSource;
         this.properties = properties;
+        this.isOneDatabase = DataSourceKind.of(dataSource) != DataSourceKind.ROUTING;
     }
 
-    /** Returns the result of an earlier call, or reserves the key. */
-    Optional<String> claim(Request request) {
+    /** Behind a router, the same key can belong to different databases. */
+    boolean queuesRepeats() {
+        return isOneDatabase;
+    }
+
+    /** Waits, outside a transaction, until no other call with the key runs on this instance. See {@link RepeatQueue#awaitTurn}. */
+    Optional<Runnable> awaitTurn(String id) throws InterruptedException {
+        return repeats.awaitTurn(id, properties.waitTime());
+    }
+
+    /**
+     * Returns the result of an earlier call, or reserves the key.
+     *
+     * @param waited how long the call has already waited for its turn
+     */
+    Optional<String> claim(Request request, Duration waited, Runnable onMismatch) {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw IdempotencyProblem.READ_ONLY_TRANSACTION.rejection(IllegalStateException::new, request.name());
         }
-        return inTransaction(table -> table.claim(request, properties.retention(), properties.waitTime()));
+        int others = claiming.getAndIncrement();
+        try {
+            Duration left = properties.waitTime().minus(waited);
+            Duration waitTime = left.compareTo(WAIT_MIN) < 0 || holdHalfOfThePool(others) ? WAIT_MIN : left;
+            return inTransaction(table -> table.claim(request, properties.retention(), waitTime, onMismatch));
+        } finally {
+            claiming.decrementAndGet();
+        }
     }
 
     void complete(Request request, String result) {
@@ -53,6 +85,15 @@ final class RequestStore {
         } catch (DataAccessException e) {
             return true;
         }
+    }
+
+    /** A repeat of a call on another instance waits in the database. Only that wait shows that it is a repeat, so it cannot be turned away. */
+    private boolean holdHalfOfThePool(int claims) {
+        if (claims == 0) {
+            return false;
+        }
+        int size = PoolSettings.size(PoolSettings.poolOf(dataSource));
+        return 2 * claims >= (size > 0 ? size : USUAL_POOL_SIZE);
     }
 
     private <T> T inTransaction(Step<T> step) {

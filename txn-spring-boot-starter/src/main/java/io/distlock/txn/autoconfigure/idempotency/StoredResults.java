@@ -19,7 +19,10 @@ final class StoredResults {
     }
 
     String write(@Nullable Object result) {
-        return codec.encode(result, part -> problems.report(IdempotencyProblem.RESULT_CHANGED, name, part));
+        return codec.encode(
+                result,
+                part -> problems.report(IdempotencyProblem.RESULT_CHANGED, name, part),
+                part -> problems.report(IdempotencyProblem.RESULT_INCOMPLETE, name, part));
     }
 
     @Nullable

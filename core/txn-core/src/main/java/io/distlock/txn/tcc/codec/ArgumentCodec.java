@@ -55,8 +55,8 @@ public final class ArgumentCodec {
     private static final JsonMapper HINTED =
             JSON.rebuild().addModule(TypeHints.module()).build();
 
-    /** The record, and the paths of the values that it does not restore. */
-    record Encoded(String text, List<String> changes) {}
+    /** The record, the values that it restores, and the paths of those that have changed. */
+    record Encoded(String text, List<@Nullable Object> restored, List<String> changes) {}
 
     /** The record exceeds the limit. */
     static final class TooLongException extends IllegalArgumentException {
@@ -72,12 +72,28 @@ public final class ArgumentCodec {
     private final List<JavaType> types;
     private final int lengthMax;
     private final ArgumentWarnings warnings;
+    private final boolean requiresPrimitives;
 
     public ArgumentCodec(String participant, List<JavaType> types, int lengthMax, ArgumentWarnings warnings) {
+        this(participant, types, lengthMax, warnings, true);
+    }
+
+    private ArgumentCodec(
+            String participant,
+            List<JavaType> types,
+            int lengthMax,
+            ArgumentWarnings warnings,
+            boolean requiresPrimitives) {
+        this.requiresPrimitives = requiresPrimitives;
         this.warnings = warnings;
         this.participant = participant;
         this.types = List.copyOf(types);
         this.lengthMax = lengthMax;
+    }
+
+    /** Returns a codec that reads a missing primitive as zero. */
+    ArgumentCodec withDefaultsForPrimitives() {
+        return new ArgumentCodec(participant, types, lengthMax, warnings, false);
     }
 
     public static TypeFactory types() {
@@ -148,7 +164,7 @@ public final class ArgumentCodec {
         } catch (RuntimeException e) {
             log.debug("Arguments of '{}' are recorded without type hints; changed values are reported", participant, e);
         }
-        return new Encoded(stored, changes(text, read, arguments));
+        return new Encoded(stored, read, changes(text, read, arguments));
     }
 
     /** As {@link #decode(String)}, and warns of recorded fields that the classes no longer have. */
@@ -292,7 +308,9 @@ public final class ArgumentCodec {
                 throw unreadable(e);
             }
         }
-        return read(text, hints.isEmpty() ? JSON.reader() : hinted(new TypeHints(hints)));
+        ObjectReader reader = hints.isEmpty() ? JSON.reader() : hinted(new TypeHints(hints));
+        return read(
+                text, requiresPrimitives ? reader : reader.without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES));
     }
 
     private static ObjectReader hinted(TypeHints hints) {

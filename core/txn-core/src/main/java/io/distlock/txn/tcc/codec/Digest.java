@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.DefaultTyping;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
@@ -27,26 +30,33 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.jsontype.impl.DefaultTypeResolverBuilder;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Hashes the data of a value, with the same result in every process. The order of fields, maps and sets does not count, nor do fields that
- * are null or the scale of a decimal. Getters are ignored, because they can compute another value each time. The digests are stored. Stateless.
+ * are null or the scale of a decimal. Getters are ignored, because they can compute another value each time. The digests are stored. Thread-safe.
  */
 public final class Digest {
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY)
-                    .withGetterVisibility(Visibility.NONE)
-                    .withIsGetterVisibility(Visibility.NONE))
-            .changeDefaultPropertyInclusion(any -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
-            .annotationIntrospector(new WithoutPresentation())
-            .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
-            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-            .addModule(new SimpleModule().addSerializer(Set.class, new SortedElements()))
-            .build();
+    private static final Digest EXACT = new Digest(false);
+    private static final Digest WITHOUT_DEFAULTS = new Digest(true);
 
-    private Digest() {}
+    private final JsonMapper mapper;
+
+    private Digest(boolean omitsDefaults) {
+        JsonMapper.Builder builder = JsonMapper.builder()
+                .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY)
+                        .withGetterVisibility(Visibility.NONE)
+                        .withIsGetterVisibility(Visibility.NONE))
+                .changeDefaultPropertyInclusion(any -> JsonInclude.Value.construct(Include.NON_NULL, Include.ALWAYS))
+                .annotationIntrospector(omitsDefaults ? new WithoutDefaults() : new WithoutPresentation())
+                .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
+                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                .addModule(new SimpleModule().addSerializer(Set.class, new SortedElements()));
+        this.mapper = (omitsDefaults ? builder.setDefaultTyping(new SubtypeNames()) : builder).build();
+    }
 
     /**
      * Returns the SHA-256 hash in hexadecimal.
@@ -55,8 +65,20 @@ public final class Digest {
      * @throws IllegalArgumentException if the value cannot be written as JSON
      */
     public static String of(String subject, Object value) {
+        return EXACT.hash(subject, value);
+    }
+
+    /**
+     * As {@link #of}, but fields do not count if they are empty, or primitives that are zero or false. A field of an abstract type counts with
+     * the name of its class. Both hashes are the same for a value that has neither.
+     */
+    public static String withoutDefaults(String subject, Object value) {
+        return WITHOUT_DEFAULTS.hash(subject, value);
+    }
+
+    private String hash(String subject, Object value) {
         try {
-            byte[] text = ArgumentCodec.escapeHalves(canonical(JSON.valueToTree(value)))
+            byte[] text = ArgumentCodec.escapeHalves(canonical(mapper.valueToTree(value)))
                     .getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
         } catch (JacksonException | StackOverflowError e) {
@@ -69,10 +91,11 @@ public final class Digest {
         }
     }
 
-    private static String canonical(JsonNode node) {
+    private String canonical(JsonNode node) {
         if (node.isObject()) {
             return node.propertyStream()
-                    .map(property -> JSON.writeValueAsString(property.getKey()) + ":" + canonical(property.getValue()))
+                    .map(property ->
+                            mapper.writeValueAsString(property.getKey()) + ":" + canonical(property.getValue()))
                     .sorted()
                     .collect(Collectors.joining(",", "{", "}"));
         }
@@ -80,12 +103,12 @@ public final class Digest {
             return node.decimalValue().stripTrailingZeros().toString();
         }
         return node.isArray()
-                ? node.valueStream().map(Digest::canonical).collect(Collectors.joining(",", "[", "]"))
+                ? node.valueStream().map(this::canonical).collect(Collectors.joining(",", "[", "]"))
                 : node.toString();
     }
 
     /** Ignores the annotations that hide, mask or shorten a field in responses. Those that break cycles still apply. */
-    private static final class WithoutPresentation extends JacksonAnnotationIntrospector {
+    private static class WithoutPresentation extends JacksonAnnotationIntrospector {
 
         private static final long serialVersionUID = 1L;
 
@@ -132,6 +155,45 @@ public final class Digest {
         }
     }
 
+    private static final class WithoutDefaults extends WithoutPresentation {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
+            if (annotated instanceof AnnotatedClass) {
+                return JsonInclude.Value.empty();
+            }
+            return JsonInclude.Value.construct(
+                    annotated.getRawType().isPrimitive() ? Include.NON_DEFAULT : Include.NON_EMPTY, Include.ALWAYS);
+        }
+    }
+
+    /** Commands such as a deposit and a withdrawal can have the same fields. */
+    private static final class SubtypeNames extends DefaultTypeResolverBuilder {
+
+        private static final long serialVersionUID = 1L;
+
+        SubtypeNames() {
+            super(
+                    BasicPolymorphicTypeValidator.builder().build(),
+                    DefaultTyping.NON_FINAL,
+                    JsonTypeInfo.As.WRAPPER_ARRAY,
+                    JsonTypeInfo.Id.SIMPLE_NAME,
+                    null);
+        }
+
+        @Override
+        public boolean useForType(JavaType type) {
+            return type.isAbstract()
+                    && !type.isContainerType()
+                    && !type.isEnumType()
+                    && !type.isPrimitive()
+                    && Stream.of("java.", "tools.jackson.", "com.fasterxml.")
+                            .noneMatch(type.getRawClass().getName()::startsWith);
+        }
+    }
+
     /** The fields of a Hibernate proxy are empty, so its ID stands for it. */
     private static final class EntityReference extends ValueSerializer<Object> {
 
@@ -154,13 +216,18 @@ public final class Digest {
         }
     }
 
-    private static final class SortedElements extends ValueSerializer<Object> {
+    private final class SortedElements extends ValueSerializer<Object> {
+
+        @Override
+        public boolean isEmpty(SerializationContext context, Object set) {
+            return ((Set<?>) set).isEmpty();
+        }
 
         @Override
         public void serialize(Object set, JsonGenerator json, SerializationContext context) {
             json.writeString(((Set<?>) set)
                     .stream()
-                            .map(element -> canonical(JSON.valueToTree(element)))
+                            .map(element -> canonical(mapper.valueToTree(element)))
                             .sorted()
                             .collect(Collectors.joining(",")));
         }

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
@@ -17,6 +19,8 @@ import tools.jackson.databind.exc.MismatchedInputException;
  * have no cause. Thread-safe.
  */
 public final class ReplayCodec {
+
+    private static final Logger log = LoggerFactory.getLogger(ReplayCodec.class);
 
     private final String name;
     private final JavaType type;
@@ -40,10 +44,11 @@ public final class ReplayCodec {
     /**
      * Writes a result.
      *
-     * @param changed receives a description of each part that would not be restored
+     * @param changed receives a description of each single value that would not be restored
+     * @param differs receives one of each other part in which a replay would differ, such as a collection that is not written
      * @throws IllegalArgumentException if the result is too long, or cannot be written or read
      */
-    public String encode(@Nullable Object result, Consumer<String> changed) {
+    public String encode(@Nullable Object result, Consumer<String> changed, Consumer<String> differs) {
         ArgumentCodec.Encoded encoded;
         try {
             encoded = codec.encodeAndCompare(Collections.singletonList(result));
@@ -56,25 +61,56 @@ public final class ReplayCodec {
                     "The result of '%s' cannot be stored as JSON and restored (%s). Return a record or another plain data class. The application's Jackson modules do not apply, so name a custom serializer and deserializer in annotations"
                             .formatted(name, reason(e)));
         }
-        encoded.changes().forEach(path -> changed.accept(describe(path)));
+        List<String> reported = encoded.changes().stream().map(this::describe).toList();
+        reported.forEach(changed);
+        differences(result, encoded).stream()
+                .map(this::describe)
+                .filter(part -> !reported.contains(part))
+                .forEach(differs);
         return toAscii(encoded.text());
     }
 
+    private List<String> differences(@Nullable Object result, ArgumentCodec.Encoded encoded) {
+        try {
+            return FieldComparison.differences(result, encoded.restored().get(0));
+        } catch (RuntimeException e) {
+            log.debug(
+                    "The result of '{}' cannot be compared with its copy: {}",
+                    name,
+                    e.getClass().getName());
+            return List.of();
+        }
+    }
+
     /**
-     * Reads a result.
+     * Reads a result. A primitive field that the class has gained is zero, unless the class has also lost one, as after a renaming.
      *
      * @param removed receives a description of each stored part that the class no longer has
      */
     public @Nullable Object decode(String text, Consumer<String> removed) {
         try {
-            List<@Nullable Object> values = codec.decode(text);
-            codec.removedFields(text, values).forEach(path -> removed.accept(describe(path)));
-            return values.get(0);
+            return read(text, removed);
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     "An earlier call of '%s' with this key has committed, but its result cannot be read as %s (%s)"
                             .formatted(name, type.toCanonical(), reason(e)));
         }
+    }
+
+    private @Nullable Object read(String text, Consumer<String> removed) {
+        List<@Nullable Object> values;
+        try {
+            values = codec.decode(text);
+        } catch (IllegalStateException e) {
+            ArgumentCodec lenient = codec.withDefaultsForPrimitives();
+            values = lenient.decode(text);
+            if (!lenient.removedFields(text, values).isEmpty()) {
+                throw e;
+            }
+            return values.get(0);
+        }
+        codec.removedFields(text, values).forEach(path -> removed.accept(describe(path)));
+        return values.get(0);
     }
 
     /** Names only the outermost field, because the rest of a path can contain the keys of a map. */

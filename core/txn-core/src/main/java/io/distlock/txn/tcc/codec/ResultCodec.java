@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Records the result of a try for its cancel, as a trailing field of the recorded arguments. Thread-safe. */
+/** Records the result of a try for its confirm and cancel, as a trailing field of the recorded arguments. Thread-safe. */
 public final class ResultCodec {
 
     private static final String FIELD = "result";

@@ -33,6 +33,43 @@ class DigestTests {
 
     record Extended(Set<Integer> options, String item, @Nullable String note) {}
 
+    record WithDefaults(
+            String item,
+            Set<Integer> options,
+            boolean isGift,
+            long discount,
+            List<String> notes,
+            Set<String> tags,
+            String note) {}
+
+    record Limit(@Nullable Integer amount) {}
+
+    sealed interface Booking {}
+
+    record Deposit(int amount) implements Booking {}
+
+    record Envelope(List<Booking> commands, boolean isUrgent) {}
+
+    @Test
+    void onlyFieldsWithDefaultValuesAreLeftOutOfTheStableDigest() {
+        String line = Digest.of("line", new Line("tea", Set.of(1)));
+
+        assertThat(Digest.withoutDefaults(
+                        "line", new WithDefaults("tea", Set.of(1), false, 0, List.of(), Set.of(), "")))
+                .isEqualTo(line);
+        assertThat(Digest.withoutDefaults("line", new WithDefaults("tea", Set.of(1), true, 0, List.of(), Set.of(), "")))
+                .isNotEqualTo(line);
+        assertThat(Digest.withoutDefaults("limit", new Limit(0)))
+                .isNotEqualTo(Digest.withoutDefaults("limit", new Limit(null)));
+    }
+
+    /** Request records store it. */
+    @Test
+    void stableDigestKeepsItsFormat() {
+        assertThat(Digest.withoutDefaults("envelope", new Envelope(List.of(new Deposit(5)), false)))
+                .isEqualTo(Digest.of("text", Map.of("commands", List.of(List.of("Deposit", Map.of("amount", 5))))));
+    }
+
     record WriteOnly(@JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String card) {}
 
     record Masked(@JsonSerialize(using = Mask.class) String card) {}

@@ -52,13 +52,13 @@ class ReplayCodecTests {
         ReplayCodec codec = new ReplayCodec("join", Customer.class, 1000);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec.encode(new Customer(Tier.GOLD), part -> {}))
+                .isThrownBy(() -> codec.encode(new Customer(Tier.GOLD), part -> {}, part -> {}))
                 .withMessageContaining(Tier.class.getName());
     }
 
     @Test
     void changedValueIsReportedWithoutTheKeysOfMaps() {
-        var unused = codec.encode(new Receipt(1, Map.of("secret", new Detail(1))), parts::add);
+        var unused = codec.encode(new Receipt(1, Map.of("secret", new Detail(1))), parts::add, part -> {});
 
         assertThat(parts).containsExactly("field 'details'");
     }
@@ -76,7 +76,7 @@ class ReplayCodecTests {
         ReplayCodec payments = new ReplayCodec("pay", Paid.class, 1000);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> payments.encode(new Paid(new Card("secret", "1")), parts::add))
+                .isThrownBy(() -> payments.encode(new Paid(new Card("secret", "1")), parts::add, part -> {}))
                 .withMessageContaining("Card")
                 .withMessageNotContaining("secret");
     }

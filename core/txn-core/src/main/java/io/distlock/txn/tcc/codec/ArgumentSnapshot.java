@@ -1,0 +1,105 @@
+package io.distlock.txn.tcc.codec;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Date;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The data that the arguments of a call held before it ran, to find out whether it has changed them. Confined to one thread. */
+public final class ArgumentSnapshot {
+
+    /** Objects beyond this number are not watched. */
+    private static final int OBJECTS_MAX = 10_000;
+
+    /** @param contents what the object refers to directly */
+    private record Part(int argument, Object object, List<@Nullable Object> contents) {}
+
+    private final List<Part> parts = new ArrayList<>();
+
+    private ArgumentSnapshot() {}
+
+    public static ArgumentSnapshot of(List<? extends @Nullable Object> arguments) {
+        ArgumentSnapshot snapshot = new ArgumentSnapshot();
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < arguments.size(); i++) {
+            snapshot.add(i, arguments.get(i), seen);
+        }
+        return snapshot;
+    }
+
+    /** Returns the index of the first argument that has changed. */
+    public OptionalInt changed() {
+        return parts.stream()
+                .filter(part -> contentsOf(part.object())
+                        .filter(now -> !areSame(part.contents(), now))
+                        .isPresent())
+                .mapToInt(Part::argument)
+                .findFirst();
+    }
+
+    private void add(int index, @Nullable Object argument, Set<Object> seen) {
+        List<@Nullable Object> pending = new ArrayList<>(Collections.singletonList(argument));
+        for (int next = 0; next < pending.size() && parts.size() < OBJECTS_MAX; next++) {
+            Object object = pending.get(next);
+            if (object != null && canChange(object) && seen.add(object)) {
+                contentsOf(object).ifPresent(contents -> {
+                    parts.add(new Part(index, object, contents));
+                    pending.addAll(contents);
+                });
+            }
+        }
+    }
+
+    private static boolean canChange(Object object) {
+        return !ObjectState.isValue(object)
+                || object instanceof Date
+                || object instanceof Appendable
+                || object.getClass().getPackageName().equals("java.util.concurrent.atomic");
+    }
+
+    /** Empty if the object cannot be read, for example while another thread changes it. */
+    private static Optional<List<@Nullable Object>> contentsOf(Object object) {
+        List<@Nullable Object> contents = new ArrayList<>();
+        try {
+            if (ObjectState.isContainer(object)) {
+                return ObjectState.isLoaded(object) ? Optional.of(ObjectState.elementsOf(object)) : Optional.empty();
+            }
+            if (object.getClass().isArray()) {
+                contents.add(Arrays.deepHashCode(new Object[] {object}));
+            } else if (ObjectState.isValue(object)) {
+                contents.add(object instanceof Date ? (Object) object.hashCode() : object.toString());
+            } else {
+                ObjectState.fieldsOf(object.getClass()).forEach(field -> contents.add(ObjectState.read(field, object)));
+            }
+            return Optional.of(contents);
+        } catch (RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean areSame(List<@Nullable Object> before, List<@Nullable Object> after) {
+        return before.size() == after.size()
+                && IntStream.range(0, before.size()).allMatch(i -> isSame(before.get(i), after.get(i)));
+    }
+
+    /** JPA replaces the collections of an entity with its own, which have the same elements. */
+    @SuppressWarnings("ReferenceEquality") // the contents of each object are a part of their own
+    private static boolean isSame(@Nullable Object before, @Nullable Object after) {
+        if (before == after || before == null || after == null) {
+            return before == after;
+        }
+        if (ObjectState.isContainer(before) && ObjectState.isContainer(after)) {
+            return contentsOf(before)
+                    .flatMap(one -> contentsOf(after).map(other -> areSame(one, other)))
+                    .orElse(true);
+        }
+        return ObjectState.isValue(before) && before.equals(after);
+    }
+}
