@@ -2,6 +2,7 @@ package io.distlock.microservices.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.microservices.Cluster;
 import io.distlock.microservices.ServiceMode;
@@ -91,12 +92,15 @@ class DifferingInstancesIT {
     void instanceThatRestartsOnAnotherDatabaseSaysWhyItDoesNotAcknowledge(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext moved = startStock(NEVER_ASKS_THE_LOG, "stock=" + cluster.url("green"))) {
             order(former, moved);
-            Cluster.eventually(() -> assertThat(!isDecisionKept()
-                            || output.toString().contains("Cannot confirm the commit of branch " + transaction))
-                    .isTrue());
+            // MySQL shows a branch to every database of its server, so that instance commits it.
+            if (DatabaseServer.isPostgres()) {
+                Cluster.eventually(() -> assertThat(!isDecisionKept()
+                                || output.toString().contains("Cannot confirm the commit of branch " + transaction))
+                        .isTrue());
 
-            assertThat(isDecisionKept()).isTrue();
-            commandsGoTo = Cluster.address(former);
+                assertThat(isDecisionKept()).isTrue();
+                commandsGoTo = Cluster.address(former);
+            }
             awaitDecisionCollected();
         }
 

@@ -45,6 +45,7 @@ final class Gateway implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
 
     Gateway() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -59,6 +60,11 @@ final class Gateway implements AutoCloseable {
 
     int port() {
         return server.getAddress().getPort();
+    }
+
+    /** Whether no request is on its way to a pod. */
+    boolean isIdle() {
+        return inFlight.get() == 0;
     }
 
     int nextPod() {
@@ -77,10 +83,13 @@ final class Gateway implements AutoCloseable {
         messages.add(exchange.getRequestMethod() + " " + (isOrder ? path.replaceAll(".*/", "") : path));
         HttpResponse<byte[]> response;
         try (exchange) {
+            inFlight.incrementAndGet();
             try {
                 response = way.take(this, request(exchange), isOrder);
             } catch (Exception e) {
                 response = null;
+            } finally {
+                inFlight.decrementAndGet();
             }
             if (response != null) {
                 response.headers().map().forEach((name, values) -> {

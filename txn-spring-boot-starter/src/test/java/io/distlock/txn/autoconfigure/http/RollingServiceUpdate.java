@@ -114,6 +114,8 @@ class RollingServiceUpdate {
         String peerCommits = begin(peer);
         String peerRollsBack = begin(peer);
         services.forEach(service -> service.address.way = (gateway, request, isOrder) -> null);
+        // A query that is still on its way would read the decision.
+        services.forEach(service -> await().atMost(TestTimeout.LIMIT).until(service.address::isIdle));
         commit(victim, decided);
 
         victim.process.kill();
