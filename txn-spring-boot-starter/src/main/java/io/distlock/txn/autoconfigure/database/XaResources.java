@@ -113,7 +113,7 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
     }
 
     /**
-     * Phase two must be able to connect whenever the application can. So a session is kept if the application keeps connections too, or if it
+     * The server may accept no further login while the application can still work. So a session is kept if the pool keeps connections, or if it
      * comes from the application's pool.
      */
     private void shareListings(XaResourceBean resource) {
