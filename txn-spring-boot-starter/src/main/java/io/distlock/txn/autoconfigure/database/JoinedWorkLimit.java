@@ -16,7 +16,6 @@ import org.springframework.transaction.CannotCreateTransactionException;
 public final class JoinedWorkLimit {
 
     private static final int CONNECTIONS_OF_LOG = 2;
-    private static final Runnable NOTHING = () -> {};
 
     private final DataSource pool;
     private final ThreadLocal<@Nullable Boolean> isIn = new ThreadLocal<>();
@@ -71,7 +70,7 @@ public final class JoinedWorkLimit {
     public Runnable enter(Duration patience) {
         Semaphore present = places;
         if (present == null || isIn.get() != null) {
-            return NOTHING;
+            return () -> {};
         }
         try {
             if (!present.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {

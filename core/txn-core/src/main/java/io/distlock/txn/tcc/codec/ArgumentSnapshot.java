@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -37,9 +36,7 @@ public final class ArgumentSnapshot {
     /** Returns the index of the first argument that has changed. */
     public OptionalInt changed() {
         return parts.stream()
-                .filter(part -> contentsOf(part.object())
-                        .filter(now -> !areSame(part.contents(), now))
-                        .isPresent())
+                .filter(part -> !areSame(part.contents(), contentsOf(part.object())))
                 .mapToInt(Part::argument)
                 .findFirst();
     }
@@ -49,10 +46,11 @@ public final class ArgumentSnapshot {
         for (int next = 0; next < pending.size() && parts.size() < OBJECTS_MAX; next++) {
             Object object = pending.get(next);
             if (object != null && canChange(object) && seen.add(object)) {
-                contentsOf(object).ifPresent(contents -> {
+                List<@Nullable Object> contents = contentsOf(object);
+                if (contents != null) {
                     parts.add(new Part(index, object, contents));
                     pending.addAll(contents);
-                });
+                }
             }
         }
     }
@@ -64,27 +62,31 @@ public final class ArgumentSnapshot {
                 || object.getClass().getPackageName().equals("java.util.concurrent.atomic");
     }
 
-    /** Empty if the object cannot be read, for example while another thread changes it. */
-    private static Optional<List<@Nullable Object>> contentsOf(Object object) {
+    /** Null if the object cannot be read, for example while another thread changes it. */
+    private static @Nullable List<@Nullable Object> contentsOf(Object object) {
         List<@Nullable Object> contents = new ArrayList<>();
         try {
             if (ObjectState.isContainer(object)) {
-                return ObjectState.isLoaded(object) ? Optional.of(ObjectState.elementsOf(object)) : Optional.empty();
+                return ObjectState.isLoaded(object) ? ObjectState.elementsOf(object) : null;
             }
             if (object.getClass().isArray()) {
                 contents.add(Arrays.deepHashCode(new Object[] {object}));
             } else if (ObjectState.isValue(object)) {
-                contents.add(object instanceof Date ? (Object) object.hashCode() : object.toString());
+                contents.add(object instanceof Date ? String.valueOf(object.hashCode()) : object.toString());
             } else {
                 ObjectState.fieldsOf(object.getClass()).forEach(field -> contents.add(ObjectState.read(field, object)));
             }
-            return Optional.of(contents);
+            return contents;
         } catch (RuntimeException e) {
-            return Optional.empty();
+            return null;
         }
     }
 
-    private static boolean areSame(List<@Nullable Object> before, List<@Nullable Object> after) {
+    /** What cannot be read counts as unchanged. */
+    private static boolean areSame(@Nullable List<@Nullable Object> before, @Nullable List<@Nullable Object> after) {
+        if (before == null || after == null) {
+            return true;
+        }
         return before.size() == after.size()
                 && IntStream.range(0, before.size()).allMatch(i -> isSame(before.get(i), after.get(i)));
     }
@@ -96,9 +98,7 @@ public final class ArgumentSnapshot {
             return before == after;
         }
         if (ObjectState.isContainer(before) && ObjectState.isContainer(after)) {
-            return contentsOf(before)
-                    .flatMap(one -> contentsOf(after).map(other -> areSame(one, other)))
-                    .orElse(true);
+            return areSame(contentsOf(before), contentsOf(after));
         }
         return ObjectState.isValue(before) && before.equals(after);
     }

@@ -6,10 +6,10 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,8 +105,8 @@ class ReplayPropertyTests {
     private static void change(@Nullable Object value, RandomGenerator random) throws ReflectiveOperationException {
         if (value instanceof byte[] bytes) {
             bytes[0]++;
-        } else if (value instanceof Date date) {
-            date.setTime(1);
+        } else if (value instanceof Timestamp time) {
+            time.setTime(1);
         } else if (value instanceof Optional<?> optional) {
             change(optional.orElse(null), random);
         } else if (value instanceof Map<?, ?> map) {
