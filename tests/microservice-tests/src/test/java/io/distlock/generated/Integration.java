@@ -81,10 +81,18 @@ enum Integration {
         if (step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC) && step.hasAny(Propagation.NOT_SUPPORTED)) {
             return true;
         }
-        // Such a manager joins the open transaction and leaves the callbacks to its end, which the enclosed model does
-        // not.
+        // Nor does its own transaction or savepoint, so a rollback there has the effect that it has in one enclosing
+        // method.
+        if (step.rollsBack()
+                && position.enter(step).blocks().stream()
+                        .anyMatch(block -> block.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC)
+                                && block.hasAny(Propagation.NESTED, Propagation.REQUIRES_NEW))) {
+            return true;
+        }
+        // Callbacks wait for the end of the transaction. In the enclosed model, another manager would run them at its
+        // own commit.
         if (step.hasAny(Listener.INSERTS_BEFORE_COMMIT, Listener.PERSISTS_BEFORE_COMMIT, Phase.BEFORE_COMMIT)
-                && position.isUnder(Manager.OWN_JPA, Manager.OWN_JDBC)) {
+                && position.isUnder(Manager.JDBC, Manager.OWN_JPA, Manager.OWN_JDBC)) {
             return true;
         }
         // After a JPA method, the JPA manager runs the independent transactions of a JDBC manager.
