@@ -198,12 +198,12 @@ class LockKeysTests {
 
     @Test
     void conditionMustBeABoolean() {
-        assertThat(new ConditionExpression(parse("#text == 'x'")).test(new Object[] {null, "x"}))
+        assertThat(new ConditionExpression(parse("#text == 'x'")).test(Arrays.asList(null, "x")))
                 .isTrue();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new ConditionExpression(parse("#order")).test(new Object[] {"true", ""}));
+                .isThrownBy(() -> new ConditionExpression(parse("#order")).test(Arrays.asList("true", "")));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new ConditionExpression(parse("#order")).test(new Object[] {null, ""}));
+                .isThrownBy(() -> new ConditionExpression(parse("#order")).test(Arrays.asList(null, "")));
     }
 
     @Test

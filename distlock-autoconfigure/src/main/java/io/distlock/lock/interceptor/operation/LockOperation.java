@@ -8,6 +8,7 @@ import io.distlock.lock.OnLost;
 import io.distlock.lock.ReleaseTime;
 import io.distlock.spring.spel.ConditionExpression;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public record LockOperation(
         Optional<OptimisticRules> optimistic) {
 
     public boolean needsLock(@Nullable Object[] arguments) {
-        return condition.isEmpty() || condition.get().test(arguments);
+        return condition.isEmpty() || condition.get().test(Arrays.asList(arguments));
     }
 
     /** @throws IllegalArgumentException if the arguments give no key, or too many */

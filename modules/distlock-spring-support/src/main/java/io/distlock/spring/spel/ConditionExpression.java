@@ -1,7 +1,6 @@
 package io.distlock.spring.spel;
 
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** The expression that says whether an annotation applies to a call. */
 public record ConditionExpression(MethodExpression expression) {
@@ -15,8 +14,8 @@ public record ConditionExpression(MethodExpression expression) {
     }
 
     /** @throws IllegalArgumentException if the result is not a boolean */
-    public boolean test(@Nullable Object[] arguments) {
-        Object value = expression.evaluate(Arrays.asList(arguments));
+    public boolean test(List<?> arguments) {
+        Object value = expression.evaluate(arguments);
         if (value instanceof Boolean needed) {
             return needed;
         }

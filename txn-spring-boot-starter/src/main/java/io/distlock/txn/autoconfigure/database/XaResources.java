@@ -108,7 +108,7 @@ public final class XaResources implements ParticipantSource, MigrationRecovery.R
 
     /** All of them; makes those that were not needed yet. */
     public List<XaResourceBean> beans() {
-        resourceBeans.get();
+        var unused = resourceBeans.get();
         return new ArrayList<>(resources.values());
     }
 

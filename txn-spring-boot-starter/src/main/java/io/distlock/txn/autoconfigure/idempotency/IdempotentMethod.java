@@ -9,6 +9,7 @@ import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.idempotency.Request;
 import io.distlock.txn.idempotency.RequestTable;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -109,7 +110,7 @@ final class IdempotentMethod {
     }
 
     private boolean applies(@Nullable Object[] arguments) {
-        return condition.isEmpty() || condition.get().test(arguments);
+        return condition.isEmpty() || condition.get().test(Arrays.asList(arguments));
     }
 
     /** Empty if the call has no valid key. That is reported inside the transaction, which an expression may also need. */

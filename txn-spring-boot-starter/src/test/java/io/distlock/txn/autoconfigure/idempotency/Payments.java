@@ -133,14 +133,14 @@ class Payments {
 
     static class SecondVersion {
 
-        record Order(String item, int discount, boolean isGift, List<String> notes) {}
+        record ExtendedOrder(String item, int discount, boolean isGift, List<String> notes) {}
 
-        record Receipt(int number, long points) {}
+        record ExtendedReceipt(int number, long points) {}
 
         @Idempotent(name = "order", key = "#requestId")
         @Transactional
-        public Receipt place(String requestId, Order order) {
-            return new Receipt(2, 10);
+        public ExtendedReceipt place(String requestId, ExtendedOrder order) {
+            return new ExtendedReceipt(2, 10);
         }
     }
 }

@@ -16,7 +16,6 @@ import io.distlock.txn.IdempotencyKeyReusedException;
 import io.distlock.txn.RequestInProgressException;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.autoconfigure.idempotency.Payments.FirstVersion;
-import io.distlock.txn.autoconfigure.idempotency.Payments.Key;
 import io.distlock.txn.autoconfigure.idempotency.Payments.Payment;
 import io.distlock.txn.autoconfigure.idempotency.Payments.SecondVersion;
 import io.distlock.txn.autoconfigure.idempotency.Payments.Transfer;
@@ -225,24 +224,26 @@ class RepeatsIT {
                     FirstVersion first = before.getBean(FirstVersion.class);
                     SecondVersion second = after.getBean(SecondVersion.class);
                     FirstVersion.Order old = new FirstVersion.Order("tea", discount);
-                    SecondVersion.Order extended = new SecondVersion.Order("tea", discount, false, List.of());
+                    SecondVersion.ExtendedOrder extended =
+                            new SecondVersion.ExtendedOrder("tea", discount, false, List.of());
 
                     first.place("a", old);
                     second.place("b", extended);
 
-                    assertThat(second.place("a", extended)).isEqualTo(new SecondVersion.Receipt(1, 0));
+                    assertThat(second.place("a", extended)).isEqualTo(new SecondVersion.ExtendedReceipt(1, 0));
                     assertThat(first.place("b", old)).isEqualTo(new FirstVersion.Receipt(2));
-                    assertReused(() -> second.place("a", new SecondVersion.Order("tea", discount, true, List.of())));
+                    assertReused(
+                            () -> second.place("a", new SecondVersion.ExtendedOrder("tea", discount, true, List.of())));
                 }));
     }
 
     @Test
     void keyWithAFieldThatMayHaveBeenAddedIsReported(CapturedOutput output) {
         run(payments -> {
-            payments.payWithObjectKey(new Key("a", true));
+            payments.payWithObjectKey(new Payments.Key("a", true));
             assertThat(linesWith(output, IdempotencyProblem.OBJECT_KEY)).isEmpty();
 
-            payments.payWithObjectKey(new Key("a", false));
+            payments.payWithObjectKey(new Payments.Key("a", false));
             assertThat(linesWith(output, IdempotencyProblem.OBJECT_KEY)).hasSize(1);
         });
     }
