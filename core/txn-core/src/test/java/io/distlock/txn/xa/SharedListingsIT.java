@@ -85,7 +85,7 @@ class SharedListingsIT {
     void anotherDatabaseTakesOverWhenTheWatchingOneFails() throws Exception {
         passesFor(Duration.ofMinutes(1));
         first.url = server.jdbcUrl("missing");
-        server.endSessions();
+        first.sessions.get(0).close();
         BranchId branch = prepareElsewhere(third);
 
         nanos.addAndGet(PASS_INTERVAL.toNanos());
@@ -173,6 +173,7 @@ class SharedListingsIT {
     private final class Tenant {
 
         private final XaParticipant participant;
+        private final List<XaSource.Session> sessions = new ArrayList<>();
         private String url;
         private int logins;
 
@@ -184,7 +185,10 @@ class SharedListingsIT {
 
         private XaSource.Session open() throws Exception {
             logins++;
-            return XaSource.of(DatabaseUrl.xaDataSource(url)).open();
+            XaSource.Session session =
+                    XaSource.of(DatabaseUrl.xaDataSource(url)).open();
+            sessions.add(session);
+            return session;
         }
 
         XaParticipant onAnotherInstance() {
