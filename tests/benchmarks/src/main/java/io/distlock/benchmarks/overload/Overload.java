@@ -48,7 +48,7 @@ public final class Overload implements Subject {
             }
         }
         table.forEach(System.out::println);
-        Files.write(Files.createDirectories(Path.of("target", "benchmarks")).resolve("overload.md"), table);
+        Files.write(Files.createDirectories(Path.of("target", "benchmarks")).resolve("overload.txt"), table);
     }
 
     private void measure(String database, Clients clients, Duration length) throws Exception {
