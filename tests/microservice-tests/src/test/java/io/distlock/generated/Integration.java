@@ -119,9 +119,9 @@ enum Integration {
         }
         // MyBatis has one session cache, as inside one enclosing transaction. There, a second manager would get its
         // own.
-        if (step.is("select")
-                && step.hasAny(Client.MYBATIS)
-                && position.isUnder(Manager.JDBC, Manager.OWN_JDBC, Manager.OWN_JPA)) {
+        if (step.hasAny(Client.MYBATIS)
+                && (position.isUnder(Manager.OWN_JDBC, Manager.OWN_JPA)
+                        || (step.is("select") && position.isUnder(Manager.JDBC)))) {
             return true;
         }
         // A JPA method cannot follow, and Spring does not release an open-in-view session's connection when it fails to
@@ -129,8 +129,10 @@ enum Integration {
         if (step.hasAny(Manager.JDBC) && position.blocks().stream().anyMatch(block -> block.hasAny(View.OPEN))) {
             return true;
         }
-        // As inside one enclosing transaction, these fail to begin.
+        // As inside one enclosing transaction, these fail to begin. That of an earlier JPA method has no savepoints.
         return step.hasAny(Propagation.NEVER)
-                || (step.hasAny(Propagation.NESTED) && step.hasAny(Manager.JPA, Manager.OWN_JPA));
+                || (step.hasAny(Propagation.NESTED)
+                        && (step.hasAny(Manager.JPA, Manager.OWN_JPA)
+                                || (step.hasAny(Manager.JDBC) && !position.hasTransaction())));
     }
 }
