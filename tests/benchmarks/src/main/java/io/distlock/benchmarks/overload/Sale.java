@@ -4,12 +4,14 @@ import io.distlock.benchmarks.application.Applications;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.FreePorts;
+import io.distlock.devservers.PostgresServer;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -106,6 +108,10 @@ final class Sale implements AutoCloseable {
                         "distlock.txn.idempotency.enabled=" + (application == Orders.class),
                         "distlock.txn.http.targets.stock.url=http://127.0.0.1:" + stockPort,
                         "distlock.txn.http.targets.orders.url=http://127.0.0.1:" + orderPorts.get(0))
+                .properties(
+                        server instanceof PostgresServer postgres
+                                ? Map.of("spring.datasource.username", postgres.username())
+                                : Map.of())
                 .run());
     }
 
