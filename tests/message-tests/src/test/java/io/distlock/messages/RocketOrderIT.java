@@ -103,7 +103,7 @@ class RocketOrderIT {
     }
 
     @Test
-    void noKeyWaitsForABrokerThatHasNeverCreatedTheTopic() {
+    void keysWaitUntilTheTopicExistsOnEachBrokerThatCouldHaveCreatedIt() {
         ConfigurableApplicationContext earlier = start(Deployment.ORDER);
         earlier.getBean(TransactionTemplate.class)
                 .executeWithoutResult(status -> earlier.getBean(TransactionalMessages.class)
@@ -113,9 +113,11 @@ class RocketOrderIT {
         awaitListed(4);
 
         sendToAllKeys(start(Deployment.ORDER), 1);
+        var unused = awaitWaitingKey();
+        admin.createTopic(first, TOPIC, 4);
+        admin.createTopic(second, TOPIC, 4);
 
         deployment.awaitQuiet();
-        assertThat(admin.listedQueues(TOPIC)).as("the queues of one broker").isEqualTo(4);
     }
 
     @Test
@@ -154,7 +156,7 @@ class RocketOrderIT {
         return await().atMost(TestTimeout.LIMIT)
                 .until(
                         () -> database.sql("SELECT last_error FROM distlock_txn_message WHERE last_error LIKE ?")
-                                .param("%Broker 'broker-a' is unavailable%")
+                                .param("%is unavailable or does not have the topic%")
                                 .query(String.class)
                                 .list(),
                         errors -> !errors.isEmpty())

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -32,19 +31,13 @@ public final class TopicQueues {
      * Blocks.
      *
      * @param listed the number of queues by broker, as the client knows it
-     * @param isConfirmed whether the name server reports the same now. For a topic that does not exist yet, the client lists all brokers that
-     *     could create it
      */
-    public SortedMap<String, Integer> reconcile(SortedMap<String, Integer> listed, BooleanSupplier isConfirmed)
-            throws Exception {
+    public SortedMap<String, Integer> reconcile(SortedMap<String, Integer> listed) throws Exception {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             MessageStore.StoredRoster current = row.roster();
             SortedMap<String, Integer> stored = parse(current.text());
             if (stored.equals(listed) || !listed.keySet().containsAll(stored.keySet())) {
                 return stored;
-            }
-            if (!isConfirmed.getAsBoolean()) {
-                return stored.isEmpty() ? listed : stored;
             }
             if (row.replaceRoster(current.revision(), format(listed))) {
                 return listed;

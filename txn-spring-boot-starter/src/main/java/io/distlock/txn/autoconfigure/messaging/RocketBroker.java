@@ -125,11 +125,7 @@ final class RocketBroker implements MessageBroker<RocketMessage> {
     private RocketQueues queuesOf(StoredMessage message) {
         return queues.computeIfAbsent(
                 List.of(message.template(), message.destination()),
-                unused -> new RocketQueues(
-                        new TopicQueues(tables.messages(), message),
-                        () -> producerOf(templates.get(message.template()))
-                                .fetchPublishMessageQueues(message.destination()),
-                        System::nanoTime));
+                unused -> new RocketQueues(new TopicQueues(tables.messages(), message), System::nanoTime));
     }
 
     private static DefaultMQProducer producerOf(RocketMQTemplate template) {

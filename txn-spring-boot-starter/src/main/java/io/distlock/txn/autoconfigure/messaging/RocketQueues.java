@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +18,12 @@ final class RocketQueues {
     private static final Duration VALIDITY = Duration.ofSeconds(5);
 
     private final TopicQueues stored;
-    private final Callable<List<MessageQueue>> nameServer;
     private final LongSupplier nanoTime;
     private volatile @Nullable View view;
 
     private record View(SortedMap<String, Integer> listed, List<MessageQueue> all, long readNanos) {}
 
-    RocketQueues(TopicQueues stored, Callable<List<MessageQueue>> nameServer, LongSupplier nanoTime) {
-        this.nameServer = nameServer;
+    RocketQueues(TopicQueues stored, LongSupplier nanoTime) {
         this.stored = stored;
         this.nanoTime = nanoTime;
     }
@@ -54,17 +51,9 @@ final class RocketQueues {
             return Optional.empty();
         }
         return Optional.of(
-                ("Broker '%s' is unavailable, and the key waits for it to keep its order. If it is gone for good,"
-                                + " run: %s")
+                ("Broker '%s' is unavailable or does not have the topic, and the key waits for it to keep its order."
+                                + " If it is gone for good, run: %s")
                         .formatted(queue.getBrokerName(), stored.resetStatement()));
-    }
-
-    private boolean isConfirmed(SortedMap<String, Integer> listed) {
-        try {
-            return countsOf(nameServer.call()).equals(listed);
-        } catch (Exception noRoute) {
-            return false;
-        }
     }
 
     private static SortedMap<String, Integer> countsOf(List<MessageQueue> queues) {
@@ -76,7 +65,7 @@ final class RocketQueues {
     private List<MessageQueue> read(String topic, SortedMap<String, Integer> listed) {
         List<MessageQueue> all = new ArrayList<>();
         try {
-            stored.reconcile(listed, () -> isConfirmed(listed)).forEach((broker, count) -> {
+            stored.reconcile(listed).forEach((broker, count) -> {
                 for (int id = 0; id < count; id++) {
                     all.add(new MessageQueue(topic, broker, id));
                 }
