@@ -185,7 +185,7 @@ public final class MigrationRecovery implements BeanPostProcessor, TransactionEn
         for (int missing = resources.size(); missing > 0; missing--) {
             Listing response = responses.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
             if (response == null) {
-                log.info("Migrations start although {} resources have not listed their prepared branches", missing);
+                log.info("Starting migrations without early recovery of {} slow or unavailable databases", missing);
                 break;
             }
             wait = response.failed() ? wait : NEXT_LISTING_WAIT;
