@@ -135,9 +135,11 @@ record Stores(List<Store> all) {
         return hasSum(fingerprint, all.size() <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
     }
 
+    /** A vote names at least one store, so the empty set, whose sum is zero, matches none. */
     private boolean hasSum(Fingerprint fingerprint, int omittedMax) {
         long[] hashes = all.stream().mapToLong(Store::hash).toArray();
-        return hasSum(fingerprint, hashes, 0, LongStream.of(hashes).sum(), omittedMax);
+        long sum = LongStream.of(hashes).sum();
+        return hashes.length > 0 && hasSum(fingerprint, hashes, 0, sum, Math.min(omittedMax, hashes.length - 1));
     }
 
     private static boolean hasSum(Fingerprint fingerprint, long[] hashes, int from, long sum, int omittedMax) {

@@ -121,6 +121,13 @@ class NamedVoteTests {
         assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.HAZARD);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {DELIVERY + ".0.0000000", DELIVERY + ".2.8800412.1.0.0000000"})
+    void sumOfZeroIsNotTakenForThatOfNoStores(String number) {
+        assertThat(send(orders(stock), Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(orders(), Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+    }
+
     @Test
     void voterWhoseDataSourceHasMovedDoesNotAcknowledge() {
         String number = numberOf("stock", DELIVERY, stock);
