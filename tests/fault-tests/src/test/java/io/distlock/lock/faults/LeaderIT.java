@@ -41,7 +41,7 @@ class LeaderIT {
     }
 
     @ParameterizedTest
-    @StoresOfBuild
+    @StoresOfBuild(pauses = true)
     void leaderThatStandsStillIsDeposedAndLeadsAgainLater(Store store) {
         Duration lease = store.shortLease();
         try (LockServer server = store.start();

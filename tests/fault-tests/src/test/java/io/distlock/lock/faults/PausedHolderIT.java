@@ -43,7 +43,7 @@ class PausedHolderIT {
     }
 
     @ParameterizedTest
-    @StoresOfBuild
+    @StoresOfBuild(pauses = true)
     void formerHolderKnowsAtOnceHarmsNobodyAndIsRefusedByTheDatabase(Store store) throws Exception {
         Duration lease = store.shortLease();
         String key = "paused-" + store; // one for each store, as their tokens cannot be compared

@@ -92,7 +92,7 @@ class ReadWriteIT {
     }
 
     @ParameterizedTest
-    @StoresOfBuild
+    @StoresOfBuild(pauses = true)
     void stoppedReaderKnowsThatAWriterMayBeThere(Store store) throws Exception {
         Duration lease = store.shortLease();
         try (LockServer server = store.start();

@@ -23,6 +23,12 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @ArgumentsSource(StoresOfBuild.Provider.class)
 @interface StoresOfBuild {
 
+    /**
+     * Whether the test pauses a process, which leaves out H2. Only there does a write take a transaction, whose row lock a paused process
+     * would keep.
+     */
+    boolean pauses() default false;
+
     /** For {@link StoresOfBuild}. */
     final class Provider implements ArgumentsProvider {
 
@@ -31,7 +37,10 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
         @Override
         public Stream<? extends Arguments> provideArguments(
                 ParameterDeclarations parameters, ExtensionContext context) {
-            return stores().map(Arguments::of);
+            boolean pauses = context.getElement()
+                    .map(test -> test.getAnnotation(StoresOfBuild.class).pauses())
+                    .orElseThrow();
+            return stores().filter(store -> !pauses || store != Store.H2).map(Arguments::of);
         }
 
         private static Stream<Store> stores() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 
 /** A process dies, or stands still, while it waits. */
 @ParameterizedClass
-@StoresOfBuild
+@StoresOfBuild(pauses = true)
 class WaiterCrashIT {
 
     private static final Duration SESSION = Duration.ofSeconds(2);
