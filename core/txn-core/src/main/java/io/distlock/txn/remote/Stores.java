@@ -90,11 +90,15 @@ record Stores(List<Store> all) {
                     ? databases.primaries()
                     : filter(Store::isUnidentified);
         }
-        if (primaries().hasSum(fingerprint.get(), 0)) {
+        if (primaries().hasSum(fingerprint.get(), 0, 0)) {
             return primaries();
         }
         Stores sharing = filter(store -> !store.hasOwnNumber());
-        return sharing.includeSum(fingerprint.get()) ? sharing : this;
+        if (!sharing.includeSum(fingerprint.get())) {
+            return this;
+        }
+        // The same digits can also stand for these tables together with the voter's only database.
+        return filter(store -> !store.hasOwnNumber() || sharing.includeSum(fingerprint.get(), store.hash()));
     }
 
     /** Judges the result of a command that has looked in these stores. */
@@ -132,13 +136,17 @@ record Stores(List<Store> all) {
     }
 
     private boolean includeSum(Fingerprint fingerprint) {
-        return hasSum(fingerprint, all.size() <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
+        return includeSum(fingerprint, 0);
+    }
+
+    private boolean includeSum(Fingerprint fingerprint, long addedHash) {
+        return hasSum(fingerprint, addedHash, all.size() <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
     }
 
     /** A vote names at least one store, so the empty set, whose sum is zero, matches none. */
-    private boolean hasSum(Fingerprint fingerprint, int omittedMax) {
+    private boolean hasSum(Fingerprint fingerprint, long addedHash, int omittedMax) {
         long[] hashes = all.stream().mapToLong(Store::hash).toArray();
-        long sum = LongStream.of(hashes).sum();
+        long sum = addedHash + LongStream.of(hashes).sum();
         return hashes.length > 0 && hasSum(fingerprint, hashes, 0, sum, Math.min(omittedMax, hashes.length - 1));
     }
 

@@ -129,6 +129,20 @@ class NamedVoteTests {
     }
 
     @Test
+    void databaseThatLeavesTheDigitsOfASumUnchangedIsVisitedBesideAnAddedOne() {
+        Database colliding = new Database("a", "7/12376");
+        String number = numberOf("a", SECOND_LEVEL, colliding, outbox);
+        assertThat(number).isEqualTo(numberOf("outbox", SECOND_LEVEL, stock, archive, outbox));
+        colliding.state.prepareFor(new BranchId(TRANSACTION, number + ".1", "a"));
+
+        assertThat(send(orders(colliding, outbox, archive), Kind.COMMIT, number))
+                .isEqualTo(BranchOutcome.COMMITTED);
+
+        assertThat(colliding.state.branches.values()).containsExactly(BranchStatus.COMMITTED);
+        assertThat(archive.requests).hasValue(0);
+    }
+
+    @Test
     void voterWhoseDataSourceHasMovedDoesNotAcknowledge() {
         String number = numberOf("stock", DELIVERY, stock);
         BranchCalls calls = calls(stock);
