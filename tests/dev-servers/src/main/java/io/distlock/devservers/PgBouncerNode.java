@@ -25,16 +25,20 @@ final class PgBouncerNode implements PostgresServer, DatabaseNode {
         this.postgres = postgres;
         this.home = home;
         this.port = port;
+        // PgBouncer looks up all other users in the server, and logs in as each of them.
+        Files.writeString(home.path().resolve("users.txt"), "\"postgres\" \"\"\n");
         Files.writeString(
                 home.path().resolve("pgbouncer.ini"),
                 """
                 [databases]
-                * = host=%s port=%d user=postgres
+                * = host=%s port=%d
                 [pgbouncer]
                 listen_addr = %s
                 listen_port = %d
                 unix_socket_dir =
-                auth_type = any
+                auth_type = trust
+                auth_file = users.txt
+                auth_user = postgres
                 pool_mode = transaction
                 max_client_conn = 1000
                 default_pool_size = 100
