@@ -2,6 +2,7 @@ package io.distlock.generated;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
+import io.distlock.devservers.DatabaseUrl;
 import io.distlock.generated.Options.Database;
 import io.distlock.generated.Options.Ids;
 import io.distlock.generated.Options.Item;
@@ -48,10 +49,20 @@ final class Databases {
             pools.put(database, connect(server.jdbcUrl(name(database)), 10));
             pool(database).setAutoCommit(database != Database.MANUAL);
             if (limitsLockWaits && database == Database.EAST) {
-                pool(database).setConnectionInitSql(sql("SET lock_timeout = '1s'", "SET innodb_lock_wait_timeout = 1"));
+                limitLockWaits(server, database);
             }
             createTables(database);
             cleanSessions.put(database, sessions(pool(database), 1).get(0));
+        }
+    }
+
+    /** On PostgreSQL, the database has the setting, because a pooler would leave a {@code SET} on an arbitrary session. */
+    private void limitLockWaits(DatabaseServer server, Database database) {
+        if (DatabaseServer.isPostgres()) {
+            new JdbcTemplate(DatabaseUrl.dataSource(server.jdbcUrl()))
+                    .execute("ALTER DATABASE %s SET lock_timeout = '1s'".formatted(name(database)));
+        } else {
+            pool(database).setConnectionInitSql("SET innodb_lock_wait_timeout = 1");
         }
     }
 
