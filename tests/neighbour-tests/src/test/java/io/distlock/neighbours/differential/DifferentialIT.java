@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
 import com.mysql.cj.jdbc.JdbcConnection;
+import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.spring.ConfigurationException;
 import java.sql.Connection;
@@ -188,7 +189,9 @@ class DifferentialIT {
                 Work.routed(Stacks.SECOND, () -> w.insert("a"));
                 w.insert("b");
                 w.connection(connection -> {
-                    JdbcCases.selectSchema(connection, "information_schema");
+                    if (!DatabaseServer.isPooled()) { // the schema would stay on a session that other clients share
+                        JdbcCases.selectSchema(connection, "information_schema");
+                    }
                     connection.createStatement().close();
                 });
             }));
