@@ -66,7 +66,6 @@ final class ProgrammaticLocks implements TransactionSynchronization {
         handles.addLast(handle);
     }
 
-    /** Only this callback reports, so locks that are acquired or released in later callbacks cause no warning. */
     /** Spring only logs an exception of {@link #beforeCompletion}, so a rejection comes earlier. */
     @Override
     public void beforeCommit(boolean readOnly) {
@@ -75,6 +74,7 @@ final class ProgrammaticLocks implements TransactionSynchronization {
         }
     }
 
+    /** No later callback reports, so locks that are acquired or released there cause no warning. */
     @Override
     public void beforeCompletion() {
         if (!check.rejects()) {
