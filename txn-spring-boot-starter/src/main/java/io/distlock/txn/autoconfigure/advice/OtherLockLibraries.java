@@ -3,9 +3,9 @@ package io.distlock.txn.autoconfigure.advice;
 import io.distlock.spring.ApplicationClasses;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -76,10 +76,14 @@ final class OtherLockLibraries {
                     new PathMatchingResourcePatternResolver(beans.getBeanClassLoader()),
                     visitor);
         }
-        Stream.of(beans.getBeanDefinitionNames())
-                .map(name -> beans.getType(name, false))
-                .filter(Objects::nonNull)
-                .map(ClassUtils::getUserClass)
+        List<Class<?>> types = new ArrayList<>();
+        for (String name : beans.getBeanDefinitionNames()) {
+            Class<?> type = beans.getType(name, false);
+            if (type != null) {
+                types.add(ClassUtils.getUserClass(type));
+            }
+        }
+        types.stream()
                 .filter(type -> !FRAMEWORKS.matcher(type.getName()).lookingAt())
                 .distinct()
                 .forEach(type -> read(type, visitor));
