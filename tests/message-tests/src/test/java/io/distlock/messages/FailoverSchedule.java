@@ -80,6 +80,11 @@ record FailoverSchedule(long seed, List<Step> steps) {
             log.warn("Starting {}", step);
             failOver(shop, step);
             log.warn("Promoted the standby of {}", step.service());
+            if (step.service().equals(ORDER)) {
+                // The lease can still expire after the promotion, which would roll back the orders that the next step
+                // holds.
+                shop.awaitLeaseRenewal();
+            }
         }
         shop.placeUntilSuccess("last", HELD_KEY);
     }
@@ -163,7 +168,7 @@ record FailoverSchedule(long seed, List<Step> steps) {
         for (HeldOrder order : held) {
             TransactionId transaction = order.transaction();
             int refusals = Math.max(COMMITS_MIN, refusedBefore.getOrDefault(transaction, 0) + COMMITS_ON_STANDBY);
-            // The order rolls back without any COMMIT if an earlier failover has cost the initiator its lease.
+            // An order that rolls back gets a response without any COMMIT.
             await("COMMIT is tried on the standby")
                     .atMost(TestTimeout.LIMIT)
                     .until(() -> requests.refusedCommits(transaction) >= refusals

@@ -14,6 +14,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionInDoubtException;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.engine.ProtocolProbe;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,13 @@ final class ReplicatedShop implements AutoCloseable {
                 .getKey();
     }
 
+    /** Returns when the initiator has renewed its lease or acquired a new one. A new one requires that orders are being placed. */
+    void awaitLeaseRenewal() {
+        Timestamp before = leaseEnd();
+        await("the initiator renews its lease").atMost(TestTimeout.LIMIT).until(() -> leaseEnd()
+                .after(before));
+    }
+
     /** Places an order on another thread, and returns when both called services have voted and it has stopped at the point. */
     HeldOrder hold(String id, int key, ProtocolProbe.Point point) {
         return hold(() -> new HeldOrder(new Order(id, key, 1, ""), point));
@@ -111,7 +119,7 @@ final class ReplicatedShop implements AutoCloseable {
         return hold(() -> new HeldOrder(new Order(id, UNVOTED_KEY, 1, ""), service));
     }
 
-    /** Retries, because the initiator's lease can expire some seconds after a failover of its database, which rolls open orders back. */
+    /** Retries, because pools can still have connections to a former primary. */
     private HeldOrder hold(Supplier<HeldOrder> order) {
         return await("an order is held").atMost(TestTimeout.LIMIT).until(order::get, this::tryToHold);
     }
@@ -210,6 +218,13 @@ final class ReplicatedShop implements AutoCloseable {
             log.debug("{} failed: {}", order.id(), e.toString());
             return Response.FAILED;
         }
+    }
+
+    private Timestamp leaseEnd() {
+        return jdbc(ORDER)
+                .sql("SELECT max(lease_until) FROM distlock_txn_service_lease")
+                .query(Timestamp.class)
+                .single();
     }
 
     private JdbcClient jdbc(String service) {

@@ -38,8 +38,8 @@ import javax.sql.DataSource;
  * backup has lost decisions. The data source leads to the primary.
  *
  * <p>A coordinator that has not renewed its lease by the clock of the database is fenced by whoever asks for {@link #owners} next. So
- * the lease is for progress only; nothing that is promised depends on a clock. A database that was away for longer than a lease may
- * end the incarnations of all processes: transactions that were on their way then roll back, and new ones go on.
+ * the lease is for progress only; nothing that is promised depends on a clock. A lease is renewed after each third of its duration, so
+ * an outage that spans two renewals ends the incarnation: its open transactions roll back, and later ones use a new incarnation.
  *
  * <p>A fence waits until no decision of the incarnation is being made, so that of a living and busy coordinator may
  * need several tries.
