@@ -64,7 +64,7 @@ class DatabaseFailoverIT {
             shop.start(ReplicatedDatabase::synchronous);
 
             runWithCallers(shop, schedule);
-            shop.awaitQuiet();
+            shop.awaitAcknowledgements();
 
             assertBooksBalance(shop);
             assertCallersSawTheOutcome(shop);

@@ -18,6 +18,7 @@ import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,8 @@ final class ReplicatedShop implements AutoCloseable {
         IN_DOUBT
     }
 
+    private record DecisionKey(String incarnation, long sequence) {}
+
     private final String name;
     private final TestBroker broker;
     private final int firstPort = FreePorts.nextRow(SERVICES.size());
@@ -56,6 +59,7 @@ final class ReplicatedShop implements AutoCloseable {
     private final Map<String, ConfigurableApplicationContext> services = new ConcurrentHashMap<>();
     private final Map<String, Response> responses = new ConcurrentHashMap<>();
     private final List<HeldOrder> heldOrders = new CopyOnWriteArrayList<>();
+    private final Set<DecisionKey> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger attempts = new AtomicInteger();
 
     /** The name is the prefix of its topics. */
@@ -162,8 +166,17 @@ final class ReplicatedShop implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Waits until nothing is prepared, no message is waiting, and every COMMIT has been acknowledged. */
+    /** Waits until nothing is prepared, no message is waiting, and every COMMIT has been acknowledged and deleted. */
     void awaitQuiet() {
+        awaitQuiet(Set.of());
+    }
+
+    /** Also accepts acknowledged decisions, because the log keeps one whose response was lost until its incarnation ends. */
+    void awaitAcknowledgements() {
+        awaitQuiet(acknowledged);
+    }
+
+    private void awaitQuiet(Set<DecisionKey> acceptedDecisions) {
         await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
             for (String service : SERVICES) {
                 assertThat(database(service).writable().preparedTransactions())
@@ -173,9 +186,10 @@ final class ReplicatedShop implements AutoCloseable {
                         .as("waiting messages of %s", service)
                         .isZero();
             }
-            assertThat(number(ORDER, "SELECT count(*) FROM distlock_txn_service_decision WHERE decision = 'COMMIT'"))
-                    .as("unacknowledged decisions")
-                    .isZero();
+            assertThat(commitDecisions())
+                    .filteredOn(decision -> !acceptedDecisions.contains(decision))
+                    .as("remaining decisions")
+                    .isEmpty();
         });
     }
 
@@ -220,6 +234,13 @@ final class ReplicatedShop implements AutoCloseable {
         }
     }
 
+    private List<DecisionKey> commitDecisions() {
+        return jdbc(ORDER)
+                .sql("SELECT incarnation, seq FROM distlock_txn_service_decision WHERE decision = 'COMMIT'")
+                .query((row, number) -> new DecisionKey(row.getString(1), row.getLong(2)))
+                .list();
+    }
+
     private Timestamp leaseEnd() {
         return jdbc(ORDER)
                 .sql("SELECT max(lease_until) FROM distlock_txn_service_lease")
@@ -257,7 +278,7 @@ final class ReplicatedShop implements AutoCloseable {
         TransactionEngineCustomizer holds = new TransactionEngineCustomizer() {
             @Override
             public ProtocolProbe probe(String decisionLog) {
-                return (point, transaction) -> heldOrders.forEach(held -> held.reached(point, transaction));
+                return ReplicatedShop.this::reached;
             }
         };
         Bookkeeper.AfterWrite writes = (writer, order) -> heldOrders.forEach(held -> held.wrote(writer, order));
@@ -265,6 +286,13 @@ final class ReplicatedShop implements AutoCloseable {
                 .initializers(context -> context.getBeanFactory().registerSingleton("holds", holds))
                 .initializers(context -> context.getBeanFactory().registerSingleton("writes", writes))
                 .run(arguments.toArray(String[]::new));
+    }
+
+    private void reached(ProtocolProbe.Point point, TransactionId transaction) {
+        if (point == ProtocolProbe.Point.BEFORE_COLLECTION) {
+            acknowledged.add(new DecisionKey(transaction.incarnation(), transaction.sequence()));
+        }
+        heldOrders.forEach(held -> held.reached(point, transaction));
     }
 
     private int port(String service) {
