@@ -90,23 +90,15 @@ record Stores(List<Store> all) {
                     ? databases.primaries()
                     : filter(Store::isUnidentified);
         }
-        if (hasSum(fingerprint.get(), primaries().hashes(), 0, 0)) {
-            return withConcealed(store -> !store.isReplica(), fingerprint.get());
+        if (primaries().hasSum(fingerprint.get(), 0, 0)) {
+            return primaries();
         }
-        return filter(store -> !store.hasOwnNumber()).includeSum(fingerprint.get())
-                ? withConcealed(store -> !store.hasOwnNumber(), fingerprint.get())
-                : this;
-    }
-
-    /**
-     * Returns the stores that match a sum, and each database that the same digits can include too. That cannot be checked for an
-     * unidentified one, which is visited only if there is no other database, because its outage would delay the work of all.
-     */
-    private Stores withConcealed(Predicate<Store> matching, Fingerprint sum) {
-        long[] hashes = filter(matching).hashes();
-        boolean hasOneDatabase = !filter(Store::hasOwnNumber).areSeveral();
-        return filter(matching.or(
-                store -> (hasOneDatabase && store.isUnidentified()) || includeSum(sum, hashes, store.hashAsPrimary())));
+        Stores sharing = filter(store -> !store.hasOwnNumber());
+        if (!sharing.includeSum(fingerprint.get())) {
+            return this;
+        }
+        // The same digits can also stand for these tables together with the voter's only database.
+        return filter(store -> !store.hasOwnNumber() || sharing.includeSum(fingerprint.get(), store.hash()));
     }
 
     /** Judges the result of a command that has looked in these stores. */
@@ -144,19 +136,16 @@ record Stores(List<Store> all) {
     }
 
     private boolean includeSum(Fingerprint fingerprint) {
-        return includeSum(fingerprint, hashes(), 0);
+        return includeSum(fingerprint, 0);
     }
 
-    private long[] hashes() {
-        return all.stream().mapToLong(Store::hash).toArray();
-    }
-
-    private static boolean includeSum(Fingerprint fingerprint, long[] hashes, long addedHash) {
-        return hasSum(fingerprint, hashes, addedHash, hashes.length <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
+    private boolean includeSum(Fingerprint fingerprint, long addedHash) {
+        return hasSum(fingerprint, addedHash, all.size() <= SUBTRACTED_FROM_MAX ? ADDITIONAL_MAX : 0);
     }
 
     /** A vote names at least one store, so the empty set, whose sum is zero, matches none. */
-    private static boolean hasSum(Fingerprint fingerprint, long[] hashes, long addedHash, int omittedMax) {
+    private boolean hasSum(Fingerprint fingerprint, long addedHash, int omittedMax) {
+        long[] hashes = all.stream().mapToLong(Store::hash).toArray();
         long sum = addedHash + LongStream.of(hashes).sum();
         return hashes.length > 0 && hasSum(fingerprint, hashes, 0, sum, Math.min(omittedMax, hashes.length - 1));
     }

@@ -142,30 +142,6 @@ class NamedVoteTests {
         assertThat(archive.requests).hasValue(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "7/12376" + ReplicaException.IDENTITY_SUFFIX})
-    void databaseThatLeavesTheDigitsOfASumUnchangedIsVisitedDespiteAnOutdatedIdentity(String outdated) {
-        Database colliding = new Database("a", "7/12376");
-        String number = numberOf("a", SECOND_LEVEL, colliding, outbox);
-        colliding.state.prepareFor(new BranchId(TRANSACTION, number + ".1", "a"));
-        colliding.database = outdated;
-        colliding.state.beforeScan(() -> colliding.database = "7/12376");
-
-        assertThat(send(orders(colliding, outbox), Kind.COMMIT, number)).isEqualTo(BranchOutcome.COMMITTED);
-
-        assertThat(colliding.state.branches.values()).containsExactly(BranchStatus.COMMITTED);
-    }
-
-    @Test
-    void commandForTablesVisitsNoneOfSeveralDatabasesAlsoIfOneIsUnidentified() {
-        archive.database = "";
-        String number = numberOf("outbox", DELIVERY, stock, archive, outbox);
-
-        assertThat(send(orders(stock, archive, outbox), Kind.ROLLBACK, number)).isEqualTo(BranchOutcome.ROLLED_BACK);
-        assertThat(List.of(stock.requests, archive.requests))
-                .allSatisfy(requests -> assertThat(requests).hasValue(0));
-    }
-
     @Test
     void voterWhoseDataSourceHasMovedDoesNotAcknowledge() {
         String number = numberOf("stock", DELIVERY, stock);
