@@ -103,8 +103,8 @@ class OperationsIT {
                     .commands(Kind.COMMIT, STOCK)
                     .filter(commit -> commit.worker().release().hasLedger()
                             && commit.receiver().release().hasLedger())
-                    .anyMatch(commit -> !commit.worker().equals(commit.receiver())
-                            && commit.request().succeeded()));
+                    .anyMatch(commit ->
+                            !commit.worker().equals(commit.receiver()) && isAcknowledgedIfPossible(commit.request())));
         }
 
         shop.assertSettled();
@@ -286,14 +286,18 @@ class OperationsIT {
         deploy(customers, ACCOUNT, change, () -> awaitCall(secrets, secrets));
     }
 
-    /** On MariaDB, only the session that prepared a branch can complete it, so there the command only has to arrive. */
     private static void awaitCommitsOfEachOther(List<ShopInstance> pair) {
         for (int i = 0; i < 2; i++) {
             ShopInstance called = pair.get(i);
             ShopInstance commanded = pair.get(1 - i);
             shop.await(commanded + " commits a branch of " + called, () -> commitsOf(called, commanded)
-                    .anyMatch(commit -> commit.succeeded() || DatabaseServer.isMariaDb()));
+                    .anyMatch(OperationsIT::isAcknowledgedIfPossible));
         }
+    }
+
+    /** On MariaDB, only the session that prepared a branch can complete it, so a command to another instance only has to arrive. */
+    private static boolean isAcknowledgedIfPossible(Request command) {
+        return command.succeeded() || DatabaseServer.isMariaDb();
     }
 
     private static void awaitCall(Map<String, String> callerSecrets, Map<String, String> receiverSecrets) {
