@@ -77,23 +77,23 @@ class RocketMessagesIT extends MessagesContract<TestRocket> {
         }
     }
 
-    /** The broker stores the message, but cannot confirm its flush in time. */
+    /** The broker stores the message, but lacks the replica that it requires. */
     @Test
     void statusOtherThanSendOkIsNoDelivery() {
-        try (TestRocket slow = new TestRocket("flushDiskType=SYNC_FLUSH", "syncFlushTimeout=-1")) {
-            slow.declare("unflushed");
+        try (TestRocket slow = new TestRocket("brokerRole=SYNC_MASTER", "inSyncReplicas=2")) {
+            slow.declare("unreplicated");
             order.close();
             order = Shop.start(deployment.arguments(Deployment.ORDER, slow.arguments(slow.port())));
 
-            send(RocketMessage.of("unflushed", "a"));
+            send(RocketMessage.of("unreplicated", "a"));
 
-            var unused = awaitUndelivered("FLUSH_DISK_TIMEOUT");
+            var unused = awaitUndelivered("SLAVE_NOT_AVAILABLE");
         } finally {
-            broker.declare("unflushed");
+            broker.declare("unreplicated");
             restartOrder();
         }
         deployment.awaitQuiet();
-        assertThat(broker.received("unflushed")).isNotEmpty();
+        assertThat(broker.received("unreplicated")).isNotEmpty();
     }
 
     private void restartOrder(String... arguments) {
