@@ -63,7 +63,9 @@ public final class DatabaseUrl {
 
     private static <T extends BaseDataSource> T postgres(T dataSource, String url) {
         dataSource.setUrl(url);
-        dataSource.setUser("postgres");
+        if (dataSource.getUser() == null) {
+            dataSource.setUser("postgres");
+        }
         return dataSource;
     }
 
