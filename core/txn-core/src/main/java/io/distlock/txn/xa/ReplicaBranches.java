@@ -15,6 +15,10 @@ import javax.transaction.xa.Xid;
  * <p>A switchover makes the primary read-only before its replica catches up, and can leave the connection open. A prepare, commit or rollback
  * therefore counts only if the server is still writable afterwards. An earlier check could not tell, because the process may pause after it.
  *
+ * <p>Each check takes its own round trip. The response to an XA statement does not show the role, and the drivers send two statements in one
+ * query only with {@code allowMultiQueries}. As an expression in a {@code SET} statement, the check would make ProxySQL lock the session to
+ * one host group.
+ *
  * <p>A branch that starts on a replica is read-only, so that it can vote without a prepare. A replica would prepare a read, which recovery
  * cannot tell from its copy of a branch of the primary, and whose locks stop the replication.
  */
