@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.spring.core.RocketMQTemplate;
 import org.junit.jupiter.api.AfterEach;
@@ -111,13 +112,18 @@ class RocketOrderIT {
         deployment.awaitQuiet();
         earlier.close();
         awaitListed(4);
+        assertThat(storedQueues()).containsExactly("broker-a 4", "broker-b 4");
 
         sendToAllKeys(start(Deployment.ORDER), 1);
         var unused = awaitWaitingKey();
         admin.createTopic(first, TOPIC, 4);
         admin.createTopic(second, TOPIC, 4);
-
         deployment.awaitQuiet();
+
+        assertThat(bodiesByQueue(4))
+                .anySatisfy(bodies -> assertThat(bodies).containsSubsequence("first", KEYS.get(0) + "/1"))
+                .flatMap(bodies -> bodies)
+                .containsAll(KEYS.stream().map(key -> key + "/1").toList());
     }
 
     @Test
@@ -189,6 +195,23 @@ class RocketOrderIT {
                 .filter(message -> new String(message.getBody(), UTF_8).endsWith("/" + round))
                 .map(MessageExt::getKeys)
                 .distinct()
+                .toList();
+    }
+
+    private List<List<String>> bodiesByQueue(int queues) {
+        return Stream.of(first, second)
+                .flatMap(broker -> IntStream.range(0, queues).mapToObj(queue -> admin.read(broker, TOPIC, queue)))
+                .map(messages -> messages.stream()
+                        .map(message -> new String(message.getBody(), UTF_8))
+                        .toList())
+                .toList();
+    }
+
+    private List<String> storedQueues() {
+        return database.sql("SELECT members FROM distlock_txn_relay WHERE participant LIKE 'queues:%'")
+                .query(String.class)
+                .single()
+                .lines()
                 .toList();
     }
 

@@ -4,9 +4,14 @@ import org.apache.rocketmq.broker.BrokerController;
 import org.apache.rocketmq.broker.BrokerStartup;
 import org.apache.rocketmq.broker.ConfigContext;
 import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 
-/** Starts a broker. Its arguments are the configuration file and the address to advertise, which can be that of a proxy. */
+/**
+ * Starts a broker, and reports success when the name server lists it. Its arguments are the configuration file and the address to advertise,
+ * which can be that of a proxy.
+ */
 public final class BrokerMain {
 
     private BrokerMain() {}
@@ -34,6 +39,21 @@ public final class BrokerMain {
         }
         Runtime.getRuntime().addShutdownHook(new Thread(broker::shutdown));
         broker.start();
+        while (!isRegistered(broker)) {
+            Thread.sleep(100);
+        }
         System.out.println("boot success");
+    }
+
+    /** A broker skips its first registration if it has not yet connected to the name server, and the next one is 10 s later. */
+    private static boolean isRegistered(BrokerController broker) throws Exception {
+        try {
+            ClusterInfo cluster = broker.getBrokerOuterAPI().getBrokerClusterInfo();
+            return cluster.getBrokerAddrTable()
+                    .containsKey(broker.getBrokerConfig().getBrokerName());
+        } catch (RemotingException e) {
+            System.out.println("Waiting for the name server: " + e);
+            return false;
+        }
     }
 }
