@@ -115,6 +115,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protobuf-java.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
