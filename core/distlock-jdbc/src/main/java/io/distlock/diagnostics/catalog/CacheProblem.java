@@ -84,6 +84,14 @@ public enum CacheProblem implements Problem {
             "If the routine only reads, declare it STABLE on PostgreSQL. On MySQL and MariaDB, declare it READS SQL DATA, and grant"
                     + " EXECUTE on the database."),
 
+    /** A transaction writes, and then loads a cacheable entity of another table. Each further lookup queries the database. */
+    NOT_STORED_AFTER_WRITE(
+            "cache.not-stored-after-write",
+            NEVER_REJECTED,
+            "txn.autoconfigure.cache.CacheChanges",
+            "A distributed transaction stores nothing in the JPA second-level cache after a write, so its lookups are repeated.",
+            "Load the entities before the first write, or cache data that never changes as READ_ONLY."),
+
     /** A transaction writes, and puts a value into a cache. If another request uses that entry before the outcome, the older value can stay. */
     PUT_BEFORE_OUTCOME(
             "cache.put-before-outcome",

@@ -100,7 +100,7 @@ public enum LockProblem implements Problem {
                     + " distlock.locks.shedlock.lease-time."),
 
     /**
-     * An annotated method, {@code run} or {@code call} acquires a lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can miss the changes of
+     * An annotated method, {@code run}, {@code call} or a request with {@code AFTER_TRANSACTION} acquires a lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can miss the changes of
      * the previous holder, and updates can be lost.
      */
     INSIDE_SNAPSHOT(

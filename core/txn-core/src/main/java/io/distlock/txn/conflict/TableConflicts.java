@@ -66,13 +66,6 @@ public final class TableConflicts {
         return names;
     }
 
-    /** Whether a branch may have changed what the tables show, also through a trigger, cascade, routine or view. */
-    public boolean mayAffect(Connection connection, BranchWrites writes, Set<String> tables) {
-        return writes.mayInclude(tables::contains, true)
-                || findInCatalog(connection, tables, Set.of(), writes.changes().orElseThrow())
-                        .isPresent();
-    }
-
     /** Whether a branch has called a function that can write. True if the catalog cannot tell. */
     public boolean hasWritingRoutine(Connection connection, BranchWrites writes) {
         List<String> routines = writes.unknownRoutines();

@@ -5,8 +5,6 @@ import io.distlock.txn.autoconfigure.database.HibernateSessions;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.joined.JoinedWork;
 import jakarta.persistence.EntityManagerFactory;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -29,7 +27,6 @@ import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
-import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
 import org.hibernate.cache.spi.support.AbstractCachedDomainDataAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -96,12 +93,7 @@ final class HibernateCache {
 
     private void intercept(SessionFactoryImplementor sessions) {
         sessions.getMappingMetamodel().forEachEntityDescriptor(entity -> {
-            Object strategy = entity.getCacheAccessStrategy();
             intercept(entity, entity.getSynchronizedQuerySpaces());
-            Entries ofEntity = entries.get(strategy);
-            if (ofEntity != null) {
-                entity.forEachSelectable((index, column) -> ofEntity.hasFormula |= column.isFormula());
-            }
             if (entity.getNaturalIdMapping() != null) {
                 intercept(entity.getNaturalIdMapping(), entity.getSynchronizedQuerySpaces());
             }
@@ -219,7 +211,6 @@ final class HibernateCache {
             if (own == null) {
                 evictOnRollback(queries, CacheChanges.ALL);
             } else if (own.work.mayHaveWritten(table -> true, true)) {
-
                 return null;
             }
         }
@@ -265,7 +256,6 @@ final class HibernateCache {
         final CachedDomainDataAccess target;
         final Set<String> tables = new HashSet<>();
         final Region region;
-        boolean hasFormula;
 
         Entries(CachedDomainDataAccess target) {
             this.target = target;
@@ -289,12 +279,14 @@ final class HibernateCache {
                     return changes.hides(region, argument(call, 1)) ? null : call.proceed();
                 }
                 case "putFromLoad" -> {
-                    if (changes.hides(region, argument(call, 1)) || mayDiffer(own.work)) {
+                    if (changes.hides(region, argument(call, 1))) {
                         return false;
                     }
-                    if (target.getAccessType() != AccessType.READ_ONLY
-                            && own.work.mayHaveWritten(table -> true, true)) {
-                        evictOnRollback(region, argument(call, 1)); // a custom loader can read other tables
+                    if (mayDiffer(own.work)) {
+                        if (!own.work.mayHaveWritten(tables::contains, true)) {
+                            changes.thread().problems().report(CacheProblem.NOT_STORED_AFTER_WRITE);
+                        }
+                        return false;
                     }
                 }
                 case "update" -> {
@@ -333,19 +325,7 @@ final class HibernateCache {
             if (target.getAccessType() == AccessType.READ_ONLY) {
                 return work.mayHaveWritten(tables::contains, true) || work.hasWritingRoutine();
             }
-            return work.mayHaveWritten(table -> true, true)
-                    && (hasFormula
-                            || !(target instanceof EntityDataAccess)
-                            || mayHaveSnapshot(work)
-                            || work.mayHaveAffected(tables));
-        }
-
-        private static boolean mayHaveSnapshot(JoinedWork work) {
-            try {
-                return work.snapshotIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
-            } catch (SQLException unknown) {
-                return true;
-            }
+            return work.mayHaveWritten(table -> true, true);
         }
 
         /** Unlike an eviction, a released lock also rejects the old row of a request that is still loading it. Can run twice. */

@@ -342,13 +342,26 @@ class SecondLevelCacheTests {
     }
 
     @Test
-    void lookupsAfterAWriteAreNotRepeated() {
+    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+    void entityThatIsLoadedAfterAWriteFollowsLaterSql(CapturedOutput output) {
         withWallets(wallets -> wallets.end(true, () -> {
             wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)");
-            wallets.display(3);
-            assertThat(wallets.queriesFor(() -> wallets.balance(3))).isZero();
+            assertThat(wallets.balance(3)).isEqualTo(100);
 
-            wallets.jdbc.execute("INSERT INTO unmapped VALUES (2)");
+            wallets.jdbc.execute("UPDATE wallet SET balance = balance - 30 WHERE id = 3");
+
+            assertThat(wallets.balance(3)).isEqualTo(70);
+        }));
+        assertThat(output).contains(CacheProblem.NOT_STORED_AFTER_WRITE.tag());
+    }
+
+    @Test
+    void lookupsAreNotRepeatedIfTheFirstPrecedesTheWrite() {
+        withWallets(wallets -> wallets.end(true, () -> {
+            wallets.display(3);
+
+            wallets.jdbc.execute("INSERT INTO unmapped VALUES (1)");
+
             assertThat(wallets.queriesFor(() -> wallets.balance(3))).isZero();
         }));
     }

@@ -140,22 +140,14 @@ public final class JoinedWork {
                 .anyMatch(branch -> branch.hasWork() && branch.writes().mayInclude(tables, includesInserts));
     }
 
-    /** See {@link TableConflicts#mayAffect}. */
-    public boolean mayHaveAffected(Set<String> tables) {
-        return anyWork(branch ->
-                conflictsOf(branch.pool()).mayAffect(branch.borrowed().connection(), branch.writes(), tables));
-    }
-
     /** See {@link TableConflicts#hasWritingRoutine}. False if the server reports that no row has changed. */
     public boolean hasWritingRoutine() {
-        return anyWork(branch ->
-                conflictsOf(branch.pool()).hasWritingRoutine(branch.borrowed().connection(), branch.writes())
-                        && branch.mayHaveChangedRows());
-    }
-
-    /** An ended branch matches, because it has no connection left for the test. */
-    private boolean anyWork(Predicate<JoinedBranch> test) {
-        return branches.values().stream().anyMatch(each -> each.hasWork() && (each.isEnded() || test.test(each)));
+        return branches.values().stream()
+                .filter(JoinedBranch::hasWork)
+                .anyMatch(branch -> branch.isEnded() // no connection is left to ask
+                        || (conflictsOf(branch.pool())
+                                        .hasWritingRoutine(branch.borrowed().connection(), branch.writes())
+                                && branch.mayHaveChangedRows()));
     }
 
     /** The listener gets each statement other than a plain read. An empty one stands for a use of the driver's API. */
