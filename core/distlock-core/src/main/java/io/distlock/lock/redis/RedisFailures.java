@@ -48,7 +48,9 @@ final class RedisFailures {
             new Advice(
                     "DISTLOCK|WRONGTYPE",
                     "another program writes under the key prefix of the locks: use a dedicated distlock.key-prefix and delete the key"),
-            new Advice("NOPERM|user executing the script", "the user needs these ACL rules: " + ACL_RULES),
+            new Advice(
+                    "NOPERM|user executing the script|ACL failure in script",
+                    "the user needs these ACL rules: " + ACL_RULES),
             new Advice("NOAUTH", LOGIN),
             new Advice("WRONGPASS|invalid password", LOGIN),
             new Advice("without any password configured", NO_PASSWORD),

@@ -27,6 +27,7 @@ class RedisFailuresTests {
                 "MISCONF Redis is configured to save RDB snapshots; log",
                 "NOPERM No permissions to access a key; ~distlock:* &distlock:hints:*",
                 "NOPERM No permissions to access a channel; distlock.key-prefix",
+                "ERR ACL failure in script: User weak has no permissions to run the 'exists' command; +exists",
                 "NOAUTH Authentication required.; password",
                 "CLUSTERDOWN Hash slot not served; CLUSTER INFO",
                 "ERR Error running script (call to f_1): @user_script:3: WRONGTYPE Operation against a key; another program",
