@@ -8,7 +8,6 @@ import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +19,9 @@ import java.util.function.Consumer;
  * one call times out, the command is cancelled, and the outcome of all its calls is unknown. Immutable.
  */
 final class ScriptBatch {
+
+    /** The positions of queue, record, readers, token and beat in {@link KeySpace#keys}. */
+    private static final int[] KEY_GROUPS = {2, 0, 4, 1, 3};
 
     private final NodeConnection node;
     private final List<QueuedScript> members; // acquires first
@@ -71,19 +73,8 @@ final class ScriptBatch {
     }
 
     private RedisFuture<List<Object>> write(boolean withText) {
-        List<String> allKeys = new ArrayList<>();
-        List<String> allArgs = new ArrayList<>();
-        allArgs.add(members.get(0).script().args()[0]); // the margin, with which the arguments of each script begin
-        allArgs.add(Integer.toString(acquires));
-        for (QueuedScript member : members) {
-            Collections.addAll(allKeys, member.script().keys());
-            String[] own = member.script().args();
-            for (int i = 1; i < own.length; i++) {
-                allArgs.add(own[i]);
-            }
-        }
-        String[] keys = allKeys.toArray(String[]::new);
-        String[] args = allArgs.toArray(String[]::new);
+        String[] keys = keys();
+        String[] args = arguments();
         LuaScript batch =
                 LuaScript.BATCH.withOffer(members.get(0).script().script().offer());
         RedisFuture<List<Object>> command = withText
@@ -94,6 +85,36 @@ final class ScriptBatch {
             member.behind().run();
         }
         return command;
+    }
+
+    private String[] keys() {
+        String[] keys = new String[KEY_GROUPS.length * members.size()];
+        int next = 0;
+        for (int position : KEY_GROUPS) {
+            for (QueuedScript member : members) {
+                keys[next++] = member.script().keys()[position];
+            }
+        }
+        return keys;
+    }
+
+    /** Rearranges the arguments of {@code acquire.lua} and {@code release.lua}, as the first lines of {@code batch.lua} describe. */
+    private String[] arguments() {
+        int holders = 2 + 2 * members.size();
+        String[] args = new String[holders + acquires];
+        args[0] = members.get(0).script().args()[0];
+        args[1] = Integer.toString(acquires);
+        for (int i = 0; i < members.size(); i++) {
+            String[] own = members.get(i).script().args();
+            args[2 + 2 * i] = own[1];
+            if (i < acquires) {
+                args[3 + 2 * i] = own[2] + ' ' + own[3] + ' ' + own[4] + ' ' + own[5];
+                args[holders + i] = own[6];
+            } else {
+                args[3 + 2 * i] = own[2];
+            }
+        }
+        return args;
     }
 
     private void deliver(List<Object> replies) {

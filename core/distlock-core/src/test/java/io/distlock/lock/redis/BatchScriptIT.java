@@ -45,7 +45,12 @@ class BatchScriptIT {
 
     /** Lease, tokens, queue and share. */
     private static final List<String> ACQUIRES = List.of(
-            "acquire 30000 1 1 0", "acquire 30000 3 0 0", "acquire 500 4 1 0", "acquire 500 1 1 1", "acquire 9 1 0 1");
+            "acquire 30000 1 1 0",
+            "acquire 30000 3 0 0",
+            "acquire 500 4 1 0",
+            "acquire 500 1 1 1",
+            "acquire 9 1 0 1",
+            "acquire 500 5000 1 0");
 
     /** How long to keep the lock. */
     private static final List<String> RELEASES = List.of("release 0", "release 700");
@@ -79,13 +84,16 @@ class BatchScriptIT {
 
     static Stream<Arguments> deliberateBugIsFound() {
         return Stream.of(
-                arguments("obstacles[count + i] = KEYS[5 * i - 4]", "obstacles[count + i] = KEYS[5 * i - 2]"),
-                arguments("obstacles[i] = KEYS[5 * i - 2]", "obstacles[i] = 'none'"),
-                arguments("'EXISTS', record, KEYS[5 * i - 2]", "'EXISTS', record"),
+                arguments("KEYS, 1, records + acquires", "KEYS, 1, records"),
+                arguments("unpack(KEYS, 1,", "'none', unpack(KEYS, records + 1,"),
+                arguments("'EXISTS', record, KEYS[i]", "'EXISTS', record"),
                 arguments("known <= known_max", "known <= known_max + 1"),
-                arguments("lease_ms + margin_ms)", "lease_ms + 0)"),
+                arguments("lease + margin_ms)", "lease + 0)"),
+                arguments(" and micros >= wanted", ""),
+                arguments("'%s%06d'", "'%s%d'"),
+                arguments("call('SET', token, previous)", ""),
                 arguments("#owner + 1) == owner .. '|'", "#owner) == owner"),
-                arguments("ARGV[arg + 1] == '0' and", "true and"));
+                arguments("ARGV[2 * i + 2] == '0' and", "true and"));
     }
 
     private static List<String> differences(String batchScript) throws IOException {

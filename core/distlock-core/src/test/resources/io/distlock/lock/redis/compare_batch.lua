@@ -3,13 +3,13 @@
 -- ARGV for each lock: state, call; acquires first
 -- The scripts see a stopped clock, and expiry is recorded instead of applied, so the results must be identical.
 
-local NOW, FAR = 1700000000123456, '99999999999999'
+local NOW, FAR = 1700000000003456, '99999999999999'
 local ttl, hints
 
 local function invoke(method, command, key, ...)
   local args = { ... }
   if command == 'TIME' then
-    return { '1700000000', '123456' }
+    return { '1700000000', '3456' }
   elseif command == 'PUBLISH' then
     local id = string.match(args[1], '|(.*)|')
     hints[id] = (hints[id] or '') .. key .. ' ' .. args[1] .. ';'
@@ -20,8 +20,11 @@ local function invoke(method, command, key, ...)
     ttl[key] = args[1]
     return 1
   elseif command == 'SET' then
-    ttl[key] = args[2] == 'PX' and args[3] or nil
-    return method('SET', key, args[1])
+    local reply = method('SET', key, args[1], unpack(args, 4))
+    if not (type(reply) == 'table' and reply.err) then
+      ttl[key] = args[2] == 'PX' and args[3] or nil
+    end
+    return reply
   end
   return method(command, key, ...)
 end
@@ -128,12 +131,11 @@ local alone, keys, args = {}, {}, { '60000', tostring(acquires) }
 for i, lock in ipairs(locks) do
   local _, answer = pcall(i <= acquires and acquire or release, server, lock.keys, { '60000', unpack(lock.args) })
   alone[i] = outcome(i, type(answer) == 'table' and answer.err or answer)
-  for _, key in ipairs(lock.keys) do
-    table.insert(keys, key)
+  for group, position in ipairs({ 3, 1, 5, 2, 4 }) do
+    keys[(group - 1) * #locks + i] = lock.keys[position]
   end
-  for _, arg in ipairs(lock.args) do
-    table.insert(args, arg)
-  end
+  args[2 * i + 1], args[2 * i + 2] = lock.args[1], string.match(lock.call, ' (.*)')
+  args[2 + 2 * #locks + i] = lock.args[6]
 end
 
 prepare()
