@@ -27,6 +27,9 @@ public final class StoreCheck {
 
     /** Returns the number of the call that is checked, or empty if the number is not that of a store check. */
     public static Optional<String> callOf(String number) {
+        if (!number.contains(".0.")) {
+            return Optional.empty();
+        }
         Matcher parts = NUMBER.matcher(number);
         return parts.matches() ? Optional.of(parts.group("call")) : Optional.empty();
     }

@@ -69,7 +69,7 @@ final class BranchNumber {
     /** Returns the digits that {@link #withStores} or {@link #storeCheck} appended. */
     static Optional<Fingerprint> storesIn(String number) {
         Matcher sum = WITH_STORES.matcher(number);
-        if (sum.matches()) {
+        if (number.contains(STORES) && sum.matches()) {
             return Optional.of(new Fingerprint(sum.group("stores"), true));
         }
         Matcher one = WITH_ONE_STORE.matcher(number);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -29,6 +30,7 @@ public final class RemoteKeys {
     private static final Pattern KEY_ID = Pattern.compile("[A-Za-z0-9_-]{1,32}");
 
     private final Map<String, SecretKeySpec> keys;
+    private final Map<String, Mac> initialized; // only cloned, never used
     private final List<String> signingIds;
     private final AtomicReference<String> current;
 
@@ -40,6 +42,7 @@ public final class RemoteKeys {
      */
     public RemoteKeys(String current, Map<String, byte[]> secrets) {
         this.keys = new HashMap<>();
+        this.initialized = new ConcurrentHashMap<>();
         this.current = new AtomicReference<>(current);
         secrets.forEach((id, secret) -> {
             if (!KEY_ID.matcher(id).matches()) {
@@ -62,6 +65,7 @@ public final class RemoteKeys {
 
     private RemoteKeys(RemoteKeys all, String current) {
         this.keys = all.keys;
+        this.initialized = all.initialized;
         this.signingIds = all.signingIds;
         this.current = new AtomicReference<>(current);
     }
@@ -92,12 +96,24 @@ public final class RemoteKeys {
     }
 
     String sign(String keyId, String text) {
+        // not ASCII, in which all other characters are one
+        byte[] signature = mac(keyId).doFinal(text.getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
+    }
+
+    private Mac mac(String keyId) {
+        try {
+            return (Mac) initialized.computeIfAbsent(keyId, this::newMac).clone();
+        } catch (CloneNotSupportedException optionalForProviders) {
+            return newMac(keyId);
+        }
+    }
+
+    private Mac newMac(String keyId) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(keys.get(keyId));
-            // not ASCII, in which all other characters are one
-            byte[] signature = mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
+            return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("This Java has no " + ALGORITHM, e);
         }

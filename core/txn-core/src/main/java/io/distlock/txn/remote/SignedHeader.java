@@ -51,7 +51,16 @@ enum SignedHeader {
     SignedHeader(String header, int lengthMax, String fields) {
         this.header = header;
         this.lengthMax = lengthMax;
-        this.form = Pattern.compile("(?<body>v=1;k=(?<k>[\\w-]{1,32});" + fields + ");s=(?<s>[\\w-]{43})");
+        this.form = compile("(?<body>v=1;k=(?<k>[\\w-]{1,32});" + fields + ");s=(?<s>[\\w-]{43})");
+    }
+
+    /** {@link Pattern} finds listed characters in one table, but tests each range of a class separately, which is several times slower. */
+    private static Pattern compile(String form) {
+        return Pattern.compile(form.replace("\\w", "A-Za-z0-9_")
+                .replace("A-Z", "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
+                .replace("a-z", "abcdefghijklmnopqrstuvwxyz")
+                .replace("a-f", "abcdef")
+                .replace("0-9", "0123456789"));
     }
 
     /**
