@@ -2,7 +2,6 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.remote.Refusal.Reason;
-import io.distlock.txn.remote.ReplayWindow.Added;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +17,7 @@ final class ContextVerifier {
     /** Result of {@link #verify}. */
     sealed interface Verification {
 
-        /** Good, and not seen before; {@code remaining} is what is left of it here. */
+        /** The call is valid. Its {@code remaining} time counts from now. */
         record Accepted(CallContext context) implements Verification {}
 
         /** The call must not be worked on. */
@@ -40,6 +39,20 @@ final class ContextVerifier {
     }
 
     Verification verify(List<String> values) {
+        Verification inspected = inspect(values);
+        if (!(inspected instanceof Verification.Accepted accepted)) {
+            return inspected;
+        }
+        CallContext context = accepted.context();
+        return switch (seen.add(context.nonce(), runtime.nanoTime().getAsLong())) {
+            case SEEN -> new Verification.Refused(Refusal.of(Reason.REPLAYED, context.transaction(), context.branch()));
+            case FULL -> new Verification.Refused(Refusal.of(Reason.OVERLOADED, options.rememberedMax()));
+            case FIRST -> accepted;
+        };
+    }
+
+    /** As {@link #verify}, but neither detects nor records a delivery. */
+    Verification inspect(List<String> values) {
         SignedHeader.Read read = SignedHeader.CONTEXT.read(runtime.keys(), values, "");
         if (read instanceof SignedHeader.Read.Refused refused) {
             return new Verification.Refused(refused.refusal());
@@ -49,10 +62,10 @@ final class ContextVerifier {
         if (context.isEmpty()) {
             return new Verification.Refused(Refusal.of(Reason.MALFORMED, SignedHeader.CONTEXT.header));
         }
-        return verify(context.get());
+        return inspect(context.get());
     }
 
-    private Verification verify(CallContext context) {
+    private Verification inspect(CallContext context) {
         if (!context.audience().equalsIgnoreCase(options.service())) {
             return new Verification.Refused(Refusal.of(Reason.OTHER_AUDIENCE, context.audience()));
         }
@@ -65,19 +78,13 @@ final class ContextVerifier {
         if (left.toMillis() <= 0) {
             return new Verification.Refused(Refusal.of(Reason.DEADLINE_PASSED, context.transaction()));
         }
-        Added added = seen.add(context.nonce(), runtime.nanoTime().getAsLong());
-        return switch (added) {
-            case SEEN -> new Verification.Refused(Refusal.of(Reason.REPLAYED, context.transaction(), context.branch()));
-            case FULL -> new Verification.Refused(Refusal.of(Reason.OVERLOADED, options.rememberedMax()));
-            case FIRST ->
-                new Verification.Accepted(new CallContext(
-                        context.transaction(),
-                        context.branch(),
-                        context.audience(),
-                        context.issuedAt(),
-                        left,
-                        context.nonce()));
-        };
+        return new Verification.Accepted(new CallContext(
+                context.transaction(),
+                context.branch(),
+                context.audience(),
+                context.issuedAt(),
+                left,
+                context.nonce()));
     }
 
     /** What is left of the deadline by the wall clocks, which tell how long the call was on its way; in favour of the call by the allowed skew. */

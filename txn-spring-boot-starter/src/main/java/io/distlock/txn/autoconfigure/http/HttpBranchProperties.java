@@ -164,7 +164,7 @@ public record HttpBranchProperties(
      * @param filterOrder Order of the filter, which comes before Spring Security.
      * @param maxResponseSize Maximum size of a response, which is buffered until the branch votes.
      * @param maxRequestSize Maximum size of a request, which WebFlux buffers before handling.
-     * @param threads Maximum number of concurrent WebFlux calls.
+     * @param threads Maximum number of concurrent WebFlux calls. The later calls of transactions have as many threads again.
      * @param queueSize Maximum number of queued WebFlux calls. Further calls are rejected.
      */
     public record Server(

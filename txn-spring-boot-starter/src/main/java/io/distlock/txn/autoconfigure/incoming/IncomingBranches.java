@@ -7,6 +7,7 @@ import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.manager.Rejections;
 import io.distlock.txn.remote.CoordinatorLookup;
+import io.distlock.txn.remote.LaterCalls;
 import io.distlock.txn.remote.Refusal;
 import io.distlock.txn.remote.RemoteBranch;
 import io.distlock.txn.remote.RemoteBranches;
@@ -55,6 +56,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
     private final CallSupport support;
     private final ForeignLogs foreignLogs;
     private final IntConsumer onRefusal;
+    private final LaterCalls laterCalls;
     private final Set<Refusal.Reason> reported = ConcurrentHashMap.newKeySet();
     private final ReentrantLock changes = new ReentrantLock();
     private final AtomicBoolean isReleaseScheduled = new AtomicBoolean();
@@ -76,13 +78,14 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         this.support = support;
         this.foreignLogs = foreignLogs;
         this.onRefusal = onRefusal;
+        this.laterCalls = new LaterCalls(runtime, options);
     }
 
     /** Work for a call. */
     @FunctionalInterface
     public interface Work {
 
-        /** @return status of the response */
+        /** Returns the status of the response. */
         int run() throws Exception;
     }
 
@@ -94,6 +97,11 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
      * @param failure that the work ended with
      */
     public record Done(String answer, Optional<String> writes, Optional<Throwable> failure) {}
+
+    /** See {@link LaterCalls#include}. */
+    public boolean isLaterCall(List<String> contexts) {
+        return laterCalls.include(contexts);
+    }
 
     /** Takes a call in. Never exceptional; asks the log. */
     public CompletionStage<JoinResult> join(List<String> contexts) {
@@ -114,7 +122,7 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
             if (result instanceof ServeResult.Refused refused) {
                 tell(refused.refusal());
             } else if (method.equals("POST") && ((ServeResult.Answered) result).status() < REDIRECTION) {
-                String[] command = path.substring(PATH.length()).split("/");
+                String[] command = path.substring(PATH.length()).split("/", -1);
                 return support.watcher().commandExecuted(command[0], command[1]).thenApply(done -> result);
             }
             return CompletableFuture.completedFuture(result);

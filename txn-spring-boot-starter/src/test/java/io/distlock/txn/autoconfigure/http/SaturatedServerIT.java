@@ -45,7 +45,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Commands and log queries are served while all threads of the application are blocked. */
+/** Commands, log queries and later calls are served while all threads of the application are blocked. */
 class SaturatedServerIT {
 
     private static final int THREADS = 2;
@@ -77,6 +77,43 @@ class SaturatedServerIT {
         assertThat(((AbstractProtocol<?>) connector().getProtocolHandler()).getMaxThreads())
                 .isEqualTo(THREADS);
         assertOtherRequestsWaitedForTomcatsThreads();
+    }
+
+    @Test
+    void tomcatAdmitsLaterCallsUpToTheirOwnLimit() throws Exception {
+        Transaction transaction = beginOnSaturatedTomcat();
+        List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
+
+        for (int i = 0; i <= THREADS; i++) {
+            calls.add(call(contextOf(transaction, "" + (2 + i))));
+        }
+
+        await().atMost(TestTimeout.LIMIT)
+                .until(() -> row.threads.size() == 2 * THREADS && queued() == REQUESTS - THREADS + 1);
+        assertCommandsAreServed();
+        row.released.countDown();
+        for (CompletableFuture<HttpResponse<String>> call : calls) {
+            HttpResponse<String> response = call.get(TestTimeout.SECONDS, TimeUnit.SECONDS);
+            assertThat(response.body()).isEqualTo(body(REQUESTS));
+            assertThat(response.headers().firstValue(RemoteHeaders.ANSWER)).isPresent();
+        }
+        transaction.rollback();
+    }
+
+    @Test
+    void tomcatQueuesFirstCallsAndInvalidOnes() {
+        Transaction transaction = beginOnSaturatedTomcat();
+        List<String> contexts = List.of(
+                contextOf(transaction, "1"),
+                contextOf(transaction, "1").replace(";br=1;", ";br=2;"),
+                Signer.context(transaction.id().toString(), "2", "bank", now(), "3600000"),
+                Signer.context(transaction.id().toString(), "2", "shop", 1, "3600000"));
+
+        contexts.forEach(header -> blocked.add(call(header)));
+
+        await().atMost(TestTimeout.LIMIT).until(() -> queued() == REQUESTS - THREADS + contexts.size());
+        assertThat(row.threads).hasSize(THREADS);
+        transaction.rollback();
     }
 
     /** The blocked requests negotiate HTTP/2 and commands HTTP/1.1, all on new connections. */
@@ -111,23 +148,46 @@ class SaturatedServerIT {
     }
 
     @Test
-    void webFluxServesCommandsWhileCallsOccupyAllWorkers() throws Exception {
+    void webFluxServesLaterCallsAndCommandsWhileFirstCallsOccupyAllWorkers() throws Exception {
         start(WebApplicationType.REACTIVE, "test.bare=false", "distlock.txn.http.server.threads=" + THREADS);
         base = "http://127.0.0.1:" + port();
         client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        Transaction transaction = context.getBean(TransactionCoordinator.class)
-                .begin(TransactionOptions.of("order").withTimeout(TestTimeout.NEVER));
-        for (int i = 1; i <= REQUESTS; i++) {
-            String call = Signer.context(transaction.id().toString(), "" + i, "shop", now(), "3600000");
-            blocked.add(client.sendAsync(
-                    update("call").header(RemoteHeaders.CONTEXT, call).build(), BodyHandlers.ofString()));
+        Transaction transaction = begin();
+        for (int i = 0; i < REQUESTS; i++) {
+            blocked.add(call(contextOf(transaction, "1")));
         }
         await().atMost(TestTimeout.LIMIT).until(() -> row.threads.size() == THREADS);
 
+        for (int i = 0; i < REQUESTS; i++) {
+            blocked.add(call(contextOf(transaction, "" + (2 + i))));
+        }
+        await().atMost(TestTimeout.LIMIT).until(() -> row.threads.size() == 2 * THREADS);
         assertCommandsAreServed();
 
-        assertThat(row.threads).hasSize(THREADS);
+        assertThat(row.threads).hasSize(2 * THREADS);
         transaction.rollback();
+    }
+
+    private Transaction beginOnSaturatedTomcat() {
+        start(WebApplicationType.SERVLET);
+        base = "http://127.0.0.1:" + port();
+        client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        saturateTomcat();
+        return begin();
+    }
+
+    private Transaction begin() {
+        return context.getBean(TransactionCoordinator.class)
+                .begin(TransactionOptions.of("order").withTimeout(TestTimeout.NEVER));
+    }
+
+    private static String contextOf(Transaction transaction, String branch) {
+        return Signer.context(transaction.id().toString(), branch, "shop", now(), "3600000");
+    }
+
+    private CompletableFuture<HttpResponse<String>> call(String header) {
+        return client.sendAsync(
+                update(body(REQUESTS)).header(RemoteHeaders.CONTEXT, header).build(), BodyHandlers.ofString());
     }
 
     private void start(WebApplicationType type, String... properties) {

@@ -50,15 +50,15 @@ final class BranchWebFilter implements WebFilter, Ordered {
     private static final int UNAVAILABLE = 503;
 
     private final IncomingBranches branches;
-    private final Scheduler scheduler;
+    private final HttpBranchThreads threads;
     private final Limits limits;
 
     /** Of requests and responses, in bytes, and where the filter stands. */
     record Limits(int requestBytesMax, int responseBytesMax, int order) {}
 
-    BranchWebFilter(IncomingBranches branches, Scheduler scheduler, Limits limits) {
+    BranchWebFilter(IncomingBranches branches, HttpBranchThreads threads, Limits limits) {
         this.branches = branches;
-        this.scheduler = scheduler;
+        this.threads = threads;
         this.limits = limits;
     }
 
@@ -110,7 +110,11 @@ final class BranchWebFilter implements WebFilter, Ordered {
         return Mono.fromCompletionStage(() -> branches.join(contexts))
                 .onErrorComplete(IllegalStateException.class)
                 .map(result -> result instanceof JoinResult.Joined joined
-                        ? work(joined.branch(), exchange, chain)
+                        ? work(
+                                joined.branch(),
+                                exchange,
+                                chain,
+                                branches.isLaterCall(contexts) ? threads.laterCalls() : threads.firstCalls())
                         : refuse(exchange.getResponse(), ((JoinResult.Refused) result).refusal()))
                 .switchIfEmpty(Mono.fromSupplier(
                         () -> refuse(exchange.getResponse(), UNAVAILABLE, "This service is stopping")))
@@ -119,7 +123,8 @@ final class BranchWebFilter implements WebFilter, Ordered {
 
     // -- the work
 
-    private Mono<Void> work(RemoteBranch branch, ServerWebExchange exchange, WebFilterChain chain) {
+    private Mono<Void> work(
+            RemoteBranch branch, ServerWebExchange exchange, WebFilterChain chain, Scheduler scheduler) {
         AtomicBoolean begun = new AtomicBoolean();
         BufferedServerResponse response = new BufferedServerResponse(exchange.getResponse(), limits.responseBytesMax());
         return DataBufferUtils.join(exchange.getRequest().getBody(), limits.requestBytesMax())

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.HttpBranchProperties;
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
@@ -16,8 +15,6 @@ import org.springframework.core.annotation.Order;
 import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.reactive.HandlerResultHandler;
 import org.springframework.web.server.WebFilter;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /** Auto-configuration of the filter that takes in transactions of other services, in applications with WebFlux. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
@@ -33,7 +30,7 @@ public final class HttpBranchWebFluxAutoConfiguration {
         HttpBranchProperties.Server server = properties.server();
         return new BranchWebFilter(
                 branches,
-                threads.scheduler(),
+                threads,
                 new BranchWebFilter.Limits(
                         (int) server.maxRequestSize().toBytes(),
                         (int) server.maxResponseSize().toBytes(),
@@ -54,18 +51,6 @@ public final class HttpBranchWebFluxAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     HttpBranchThreads httpBranchThreads(HttpBranchProperties properties) {
-        return new HttpBranchThreads(Schedulers.newBoundedElastic(
-                properties.server().threads(),
-                properties.server().queueSize(),
-                DaemonThreads.numbered("distlock-txn-http-"),
-                30));
-    }
-
-    /** Not a scheduler by itself, which the application could take for its own. */
-    record HttpBranchThreads(Scheduler scheduler) {
-
-        void close() {
-            scheduler.dispose();
-        }
+        return HttpBranchThreads.of(properties.server());
     }
 }

@@ -1,10 +1,9 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
+import io.distlock.txn.remote.RemoteHeaders;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -17,7 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketEvent;
@@ -28,12 +27,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Serves phase-two commands and log queries on separate threads while all request threads are busy. Those threads may be waiting for a row
- * that only such a command releases.
+ * Serves phase-two commands, log queries and {@linkplain io.distlock.txn.remote.LaterCalls later calls} on separate threads while all request
+ * threads are busy. Those threads may be waiting for a row that stays locked until such a request is served. Later calls have their own
+ * limit, equal to that of the request threads, because they can wait for a command too.
  *
  * <p>Tomcat queues a connection before it reads the request, so a filter or valve would come too late. While the pool is saturated, this
- * endpoint therefore reads the start of each new request into the connection's buffer, without blocking or consuming it. Anything but a
- * command then enters Tomcat's queue as usual. With a free request thread, virtual threads or another kind of executor, it does nothing.
+ * endpoint therefore reads the start of each new request into the connection's buffer, without blocking or consuming it. Any other
+ * request then enters Tomcat's queue as usual. With a free request thread, virtual threads or another kind of executor, it does nothing.
  *
  * <p>Thread-safe. Public because Tomcat sets its properties by reflection.
  */
@@ -48,22 +48,33 @@ public final class CommandEndpoint extends NioEndpoint {
     private static final Method GET_LOCK = ClassUtils.getMethod(SocketWrapperBase.class, "getLock");
 
     private final AtomicInteger unclassified = new AtomicInteger();
-    private final ThreadLocal<Boolean> servingCommand = ThreadLocal.withInitial(() -> false);
-    private volatile List<ByteBuffer> commandPrefixes = List.of();
+    private final ThreadLocal<Boolean> isReservedThread = ThreadLocal.withInitial(() -> false);
+    private volatile Predicate<RequestStart> isCommand = request -> false;
+    private volatile Predicate<RequestStart> isLaterCall = request -> false;
     private volatile @Nullable Threads threads;
 
     /**
      * All pools start their threads on demand. The classifiers have a task for each pending event, and the lock waiters have a thread for
      * each pending event of a connection that another thread is processing.
      */
-    private record Threads(ThreadPoolExecutor classifiers, ExecutorService lockWaiters, ThreadPoolExecutor commands) {}
+    private record Threads(
+            ThreadPoolExecutor classifiers,
+            ExecutorService lockWaiters,
+            ExecutorService commands,
+            ExecutorService laterCalls) {}
 
     CommandEndpoint() {}
 
-    void reserveThreadsFor(String path) {
-        commandPrefixes = Stream.of("POST ", "GET ")
-                .map(method -> ByteBuffer.wrap((method + path).getBytes(StandardCharsets.US_ASCII)))
-                .toList();
+    /**
+     * Selects the requests that get separate threads.
+     *
+     * @param path the encoded path prefix of commands, including the context path
+     * @param laterCalls tests the values of the header {@link RemoteHeaders#CONTEXT}, without blocking
+     */
+    void reserveThreadsFor(String path, Predicate<List<String>> laterCalls) {
+        isCommand = request -> request.isGetOrPostBelow(path);
+        // Tomcat reports -1 for a custom executor, whose limits and hooks must apply to every handler.
+        isLaterCall = request -> getMaxThreads() > 0 && laterCalls.test(request.header(RemoteHeaders.CONTEXT));
     }
 
     @Override
@@ -81,13 +92,8 @@ public final class CommandEndpoint extends NioEndpoint {
             threads = new Threads(
                     classifiers,
                     Executors.newCachedThreadPool(named("distlock-txn-classifier-waiting-")),
-                    new ThreadPoolExecutor(
-                            0,
-                            COMMAND_THREADS_MAX,
-                            IDLE_SECONDS,
-                            TimeUnit.SECONDS,
-                            new SynchronousQueue<>(),
-                            named("distlock-txn-command-")));
+                    withoutQueue(COMMAND_THREADS_MAX, "distlock-txn-command-"),
+                    withoutQueue(Math.max(1, getMaxThreads()), "distlock-txn-later-call-"));
         }
         super.startInternal();
     }
@@ -100,6 +106,7 @@ public final class CommandEndpoint extends NioEndpoint {
             started.classifiers().shutdown();
             started.lockWaiters().shutdown();
             started.commands().shutdown();
+            started.laterCalls().shutdownNow(); // as Tomcat does with its request threads
         }
         super.stopInternal();
     }
@@ -120,10 +127,10 @@ public final class CommandEndpoint extends NioEndpoint {
         }
     }
 
-    /** A command thread closes its connection, because it would otherwise also handle the next request, which may be any. */
+    /** A reserved thread closes its connection, because it would otherwise also handle the next request, which may be any. */
     @Override
     public int getMaxKeepAliveRequests() {
-        return servingCommand.get() ? 1 : super.getMaxKeepAliveRequests();
+        return isReservedThread.get() ? 1 : super.getMaxKeepAliveRequests();
     }
 
     /** Unclassified requests count too: they may take the last free threads, and later requests must not overtake them. */
@@ -168,7 +175,7 @@ public final class CommandEndpoint extends NioEndpoint {
             if (socket.getCurrentProcessor() != null) {
                 process(socket, event, true); // continues a request, as the completion of an asynchronous one does
             } else if (!socket.isClosed() && hasRequest(socket, event)) {
-                if (!isCommand(socket) || !startCommand(socket, started)) {
+                if (!startOnReservedThread(socket, started)) {
                     process(socket, SocketEvent.OPEN_READ, true);
                 }
             }
@@ -198,19 +205,18 @@ public final class CommandEndpoint extends NioEndpoint {
         return false;
     }
 
-    private boolean isCommand(SocketWrapperBase<NioChannel> socket) {
+    private boolean startOnReservedThread(SocketWrapperBase<NioChannel> socket, Threads started) {
         socket.getSocketBufferHandler().configureReadBufferForRead();
-        ByteBuffer received = socket.getSocketBufferHandler().getReadBuffer();
-        return commandPrefixes.stream()
-                .anyMatch(prefix -> received.remaining() >= prefix.remaining()
-                        && received.slice(received.position(), prefix.remaining())
-                                .equals(prefix));
+        RequestStart request = RequestStart.of(socket.getSocketBufferHandler().getReadBuffer());
+        return isCommand.test(request)
+                ? startOn(started.commands(), socket)
+                : isLaterCall.test(request) && startOn(started.laterCalls(), socket);
     }
 
-    private boolean startCommand(SocketWrapperBase<NioChannel> socket, Threads started) {
+    private boolean startOn(ExecutorService reserved, SocketWrapperBase<NioChannel> socket) {
         try {
-            started.commands().execute(() -> {
-                servingCommand.set(true);
+            reserved.execute(() -> {
+                isReservedThread.set(true);
                 process(socket, SocketEvent.OPEN_READ, false);
             });
             return true;
@@ -228,6 +234,11 @@ public final class CommandEndpoint extends NioEndpoint {
 
     private static Lock lock(SocketWrapperBase<NioChannel> socket) {
         return (Lock) Objects.requireNonNull(ReflectionUtils.invokeMethod(GET_LOCK, socket));
+    }
+
+    private ExecutorService withoutQueue(int threadsMax, String prefix) {
+        return new ThreadPoolExecutor(
+                0, threadsMax, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named(prefix));
     }
 
     private ThreadFactory named(String prefix) {

@@ -2,8 +2,10 @@ package io.distlock.txn.autoconfigure.http.tomcat;
 
 import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.util.UriUtils;
 
 /** Tomcat's default protocol with a {@link CommandEndpoint}. Public because Tomcat creates it by name. */
@@ -18,16 +20,18 @@ public final class CommandProtocol extends Http11NioProtocol {
         return configured.equals(Http11NioProtocol.class.getName()) ? CommandProtocol.class.getName() : configured;
     }
 
-    /** Reserves threads for the commands below a context path, if the connector has this protocol. */
-    public static void reserveThreads(Connector connector, String contextPath) {
+    /**
+     * Reserves threads for later calls, and for the commands below a context path, if the connector has this protocol.
+     *
+     * @param branches asked at the first request, because the server is configured before other beans exist
+     */
+    public static void reserveThreads(Connector connector, String contextPath, Supplier<IncomingBranches> branches) {
         if (connector.getProtocolHandler() instanceof CommandProtocol protocol) {
-            protocol.reserveThreadsFor(
-                    UriUtils.encodePath(contextPath + IncomingBranches.PATH, StandardCharsets.UTF_8));
+            SingletonSupplier<IncomingBranches> resolved = SingletonSupplier.of(branches);
+            ((CommandEndpoint) protocol.getEndpoint())
+                    .reserveThreadsFor(
+                            UriUtils.encodePath(contextPath + IncomingBranches.PATH, StandardCharsets.UTF_8),
+                            contexts -> !contexts.isEmpty() && resolved.obtain().isLaterCall(contexts));
         }
-    }
-
-    /** Sets the encoded path prefix of commands, including the context path. */
-    void reserveThreadsFor(String path) {
-        ((CommandEndpoint) getEndpoint()).reserveThreadsFor(path);
     }
 }

@@ -40,7 +40,7 @@ class CommandEndpointTests {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        endpoint.reserveThreadsFor("/txn/");
+        endpoint.reserveThreadsFor("/txn/", contexts -> false);
         Connector connector = new Connector(new Http11NioProtocol(endpoint));
         connector.setPort(0);
         connector.setProperty("address", "127.0.0.1");
