@@ -2,7 +2,6 @@ package io.distlock.benchmarks;
 
 import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.QuorumLocks;
-import io.distlock.benchmarks.lock.RedisAgainstShedLock;
 import io.distlock.benchmarks.lock.RedisLocks;
 import io.distlock.benchmarks.lock.ZooKeeperLocks;
 import io.distlock.benchmarks.measure.Subject;
@@ -70,7 +69,6 @@ public final class Benchmarks {
     private static Map<String, Subject> subjects(Arguments arguments) {
         Map<String, Subject> subjects = new TreeMap<>();
         subjects.put("redis", new RedisLocks(arguments.locks(), arguments.latency()));
-        subjects.put("redis-shedlock", new RedisAgainstShedLock());
         subjects.put("zookeeper", new ZooKeeperLocks(arguments.locks()));
         subjects.put("quorum", new QuorumLocks());
         subjects.put("database", new DatabaseLocks(arguments.locks(), arguments.latency(), arguments.databases()));

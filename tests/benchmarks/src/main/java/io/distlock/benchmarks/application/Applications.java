@@ -18,6 +18,8 @@ public final class Applications {
     /** Other comparisons need Lock4j, whose auto-configuration requires Redis. */
     private static final String LOCK4J = "com.baomidou.lock.";
 
+    private static final String REDIS = "org.springframework.boot.data.redis.";
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class AutoConfigured {}
@@ -31,6 +33,12 @@ public final class Applications {
 
     /** As {@link #of}, but without the auto-configuration of these packages instead of Spring Modulith's. */
     public static SpringApplicationBuilder without(Class<?> configuration, String... packages) {
+        return excluding(
+                configuration,
+                Stream.concat(Stream.of(REDIS), Stream.of(packages)).toArray(String[]::new));
+    }
+
+    private static SpringApplicationBuilder excluding(Class<?> configuration, String... packages) {
         String excluded = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                 .filter(name -> name.startsWith(LOCK4J) || Stream.of(packages).anyMatch(name::startsWith))
                 .collect(Collectors.joining(","));
@@ -45,6 +53,17 @@ public final class Applications {
     /** As {@link #of}, without any auto-configuration of distlock. */
     public static SpringApplicationBuilder withoutDistlock(Class<?> configuration) {
         return without(configuration, MODULITH, "io.distlock.");
+    }
+
+    /** An application with nothing but locks on Redis. */
+    public static SpringApplicationBuilder withRedisLocks(String host, int port) {
+        return excluding(AutoConfigured.class, MODULITH, "org.springframework.boot.jdbc.")
+                .web(WebApplicationType.NONE)
+                .properties(
+                        "spring.data.redis.host=" + host,
+                        "spring.data.redis.port=" + port,
+                        "distlock.store=redis",
+                        "distlock.txn.enabled=false");
     }
 
     /** An application with nothing but locks in a database, as the JDBC starter configures them. */

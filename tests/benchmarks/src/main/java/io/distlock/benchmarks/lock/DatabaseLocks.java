@@ -21,6 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public record DatabaseLocks(LockSelection selection, Duration latency, List<String> databases) implements Subject {
 
     private static final Duration WORK = Duration.ofMillis(2);
+    private static final Duration PAUSE = Duration.ofMillis(5);
 
     @Override
     public void compare(Comparison comparison) throws Exception {
@@ -73,7 +74,8 @@ public record DatabaseLocks(LockSelection selection, Duration latency, List<Stri
             locks.newKeys(16, bare, distlock, shedLock, integration);
             locks.ownKeys(16, bare, distlock, shedLock, integration);
             locks.ownKeys(1, bare, distlock, shedLock, integration);
-            locks.oneKeyWithWork(4, WORK, distlock, shedLock, integration);
+            locks.oneKeyWithWork(4, WORK, Duration.ZERO, distlock, shedLock, integration);
+            locks.oneKeyWithWork(4, WORK, PAUSE, distlock, shedLock, integration);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * What is compared in locks, whatever server keeps them.
@@ -75,18 +76,27 @@ record LockComparison(Comparison comparison, String where, LockSelection selecti
         });
     }
 
-    /** Clients of one thread each that want one key, and hold it for some time. */
-    void oneKeyWithWork(int clientCount, Duration work, Contender... contenders) throws Exception {
-        String title = "%d clients, one key, %d ms of work".formatted(clientCount, work.toMillis());
+    /** Clients of one thread each that want one key, hold it for some time, and pause before they ask again. */
+    void oneKeyWithWork(int clientCount, Duration work, Duration pause, Contender... contenders) throws Exception {
+        String title = "%d clients, one key, %d ms of work, pauses of %d ms"
+                .formatted(clientCount, work.toMillis(), pause.toMillis());
         runContended(title, PER_SECOND, clientCount, contenders, (name, clients) -> {
             SharedKey shared = new SharedKey();
-            Runnable section = () -> shared.hold(() -> sleep(work));
-            Throughput throughput = new Throughput(
-                    clientCount, 1, (client, thread) -> clients.get(client).run(SharedKey.NAME, section));
+            LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+            Throughput throughput = new Throughput(clientCount, 1, (client, thread) -> {
+                long asked = System.nanoTime();
+                clients.get(client).run(SharedKey.NAME, () -> {
+                    longestNanos.accumulate(System.nanoTime() - asked);
+                    shared.hold(() -> sleep(work));
+                });
+                if (!pause.isZero()) {
+                    sleep(pause);
+                }
+            });
             return length -> {
                 Reading reading = throughput.takeWithin(length);
                 shared.requireNoOverlap(name);
-                return reading;
+                return reading.withLongestWait(Duration.ofNanos(longestNanos.getThenReset()));
             };
         });
     }
@@ -136,7 +146,7 @@ record LockComparison(Comparison comparison, String where, LockSelection selecti
                 opened.addAll(clients);
                 measurements.put(contender.name(), load.on(contender.name(), clients));
             }
-            comparison.run(title, unit, measurements);
+            comparison.runWhenCompiled(title, unit, measurements);
         } finally {
             for (LockClient client : opened) {
                 client.close();

@@ -26,6 +26,9 @@ import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockTyp
 public record RedisLocks(LockSelection selection, Duration latency) implements Subject {
 
     private static final String HOST = "127.0.0.1";
+    private static final String SAFE_SHEDLOCK = "ShedLock, `safeUpdate`";
+    private static final String REDISSON = "Redisson";
+    private static final String LOCK4J = "Lock4j";
 
     @Override
     public void compare(Comparison comparison) throws Exception {
@@ -44,22 +47,39 @@ public record RedisLocks(LockSelection selection, Duration latency) implements S
             Contender kept = new Contender(
                     "distlock, `keep-idle=10s`",
                     () -> distlock(forLocks, route, ReleaseMode.SYNC, Duration.ofSeconds(10)));
-            Contender redisson = new Contender("Redisson", () -> new RedissonLocks(uri(route)));
+            Contender redisson = new Contender(REDISSON, () -> new RedissonLocks(uri(route)));
             Contender shedLock =
                     new Contender(LockComparison.SHEDLOCK, () -> ShedLockLocks.on(spring(resources, route)));
+            Contender safeShedLock =
+                    new Contender(SAFE_SHEDLOCK, () -> ShedLockLocks.withSafeUpdate(spring(resources, route)));
             Contender spinning = new Contender(
                     LockComparison.SPRING_INTEGRATION,
                     () -> SpringIntegrationLocks.on(spring(resources, route), RedisLockType.SPIN_LOCK));
             Contender listening = new Contender(
                     "Spring Integration, `PUB_SUB_LOCK`",
                     () -> SpringIntegrationLocks.on(spring(resources, route), RedisLockType.PUB_SUB_LOCK));
-            Contender lock4j = new Contender("Lock4j", () -> Lock4jLocks.on(spring(resources, route)));
+            Contender lock4j = new Contender(LOCK4J, () -> Lock4jLocks.on(spring(resources, route)));
 
-            Comparison withPeers = comparison.withPeers(LockComparison.SPRING_INTEGRATION, LockComparison.SHEDLOCK);
+            Comparison withPeers = comparison.withPeers(
+                    LockComparison.SHEDLOCK, SAFE_SHEDLOCK, REDISSON, LockComparison.SPRING_INTEGRATION, LOCK4J);
             LockComparison locks = new LockComparison(withPeers, "", selection);
-            Contender[] alone = {bareLock, sync, async, kept, redisson, shedLock, spinning, listening, lock4j};
+            Contender[] alone = {
+                bareLock, sync, async, kept, redisson, shedLock, safeShedLock, spinning, listening, lock4j
+            };
+            locks.ownKeys(16, alone); // first, because it warms up the JIT compiler sooner
             locks.ownKeys(1, alone);
-            locks.ownKeys(16, alone);
+            locks.ownKeys(64, bareLock, sync, shedLock, safeShedLock);
+            try (Route distant = Route.to(server.port(), latency.plusMillis(1))) {
+                new LockComparison(withPeers, ", +1 ms", selection)
+                        .ownKeys(
+                                16,
+                                new Contender(
+                                        Comparison.DISTLOCK,
+                                        () -> distlock(forLocks, distant, ReleaseMode.SYNC, Duration.ZERO)),
+                                new Contender(
+                                        LockComparison.SHEDLOCK, () -> ShedLockLocks.on(spring(resources, distant))));
+            }
+            compareMethods(new LockComparison(withPeers, ", annotated method", selection), resources, route);
             Contender[] queueing = {bareQueue, sync, redisson, spinning, listening, lock4j};
             locks.oneKey(4, 4, queueing);
             // the others leave waiters unserved for seconds
@@ -73,7 +93,18 @@ public record RedisLocks(LockSelection selection, Duration latency) implements S
         }
     }
 
-    static LockClient distlock(ClientResources resources, Route route, ReleaseMode release, Duration keepIdle) {
+    private static void compareMethods(LockComparison methods, ClientResources resources, Route route)
+            throws Exception {
+        Contender[] annotated = {
+            new Contender(Comparison.DISTLOCK, () -> AnnotatedLocks.distlock(HOST, route.port())),
+            new Contender(REDISSON, () -> AnnotatedLocks.aspectAround(new RedissonLocks(uri(route)))),
+            new Contender(LOCK4J, () -> AnnotatedLocks.lock4j(spring(resources, route)))
+        };
+        methods.ownKeys(16, annotated);
+        methods.ownKeys(1, annotated);
+    }
+
+    private static LockClient distlock(ClientResources resources, Route route, ReleaseMode release, Duration keepIdle) {
         RedisClient client = RedisClient.create(resources);
         client.setOptions(LockClients.options());
         RedisURI uri = RedisURI.create(uri(route));
@@ -85,7 +116,7 @@ public record RedisLocks(LockSelection selection, Duration latency) implements S
         return "redis://" + HOST + ":" + route.port();
     }
 
-    static LettuceConnectionFactory spring(ClientResources resources, Route route) {
+    private static LettuceConnectionFactory spring(ClientResources resources, Route route) {
         LettuceConnectionFactory connections = new LettuceConnectionFactory(
                 new RedisStandaloneConfiguration(HOST, route.port()),
                 LettuceClientConfiguration.builder().clientResources(resources).build());

@@ -15,6 +15,13 @@ record ShedLockLocks(LettuceConnectionFactory connections, LockProvider locks) i
         return new ShedLockLocks(connections, new RedisLockProvider(connections));
     }
 
+    /** Checks the owner before it releases a lock. */
+    static ShedLockLocks withSafeUpdate(LettuceConnectionFactory connections) {
+        return new ShedLockLocks(
+                connections,
+                new RedisLockProvider.Builder(connections).safeUpdate(true).build());
+    }
+
     @Override
     public void run(String key, Runnable section) {
         SimpleLock lock = locks.lock(

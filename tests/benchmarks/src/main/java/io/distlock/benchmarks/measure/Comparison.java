@@ -77,11 +77,21 @@ public record Comparison(int rounds, Duration length, Duration warmUp, long daem
      * @param contenders by name, the first of which is the measure of the others
      */
     public void run(String title, String unit, Map<String, Measurement> contenders) throws Exception {
-        Map<String, Figures> figures = new LinkedHashMap<>();
         for (Map.Entry<String, Measurement> contender : contenders.entrySet()) {
             report.progress("%s: %s warms up", title, contender.getKey());
             warmUp(contender.getValue());
         }
+        measure(title, unit, contenders);
+    }
+
+    /** As {@link #run}, but warms up {@linkplain JitWarmUp until the JIT compiler is idle}. */
+    public void runWhenCompiled(String title, String unit, Map<String, Measurement> contenders) throws Exception {
+        JitWarmUp.run(this, contenders.values());
+        measure(title, unit, contenders);
+    }
+
+    private void measure(String title, String unit, Map<String, Measurement> contenders) throws Exception {
+        Map<String, Figures> figures = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (Map.Entry<String, Measurement> contender : contenders.entrySet()) {
                 CpuTime before = CpuTime.now(daemon);

@@ -54,8 +54,8 @@ public final class Report {
     private final String name;
     private final List<String> peers;
     private final List<Column> columns = new ArrayList<>();
-    private final List<String> raw = new ArrayList<>(
-            List.of("work,contender,unit,figure,turns,client CPU µs,server CPU µs,busiest client to slowest"));
+    private final List<String> raw = new ArrayList<>(List.of(
+            "work,contender,unit,figure,turns,client CPU µs,server CPU µs,busiest client to slowest,longest wait ms"));
 
     Report(String name, List<String> peers) {
         this.name = name;
@@ -89,6 +89,11 @@ public final class Report {
                     figures.median(Round::clientMicros),
                     figures.median(Round::serverMicros),
                     figures.median(Round::spread));
+            figures.rounds().stream()
+                    .mapToLong(round -> round.reading().longestWait().toMillis())
+                    .filter(millis -> millis > 0)
+                    .max()
+                    .ifPresent(millis -> progress("%s: %s: longest wait %,d ms", title, contender, millis));
             figures.rounds().forEach(round -> raw.add(line(title, contender, unit, round)));
         });
         for (String peer : peers) {
@@ -134,7 +139,7 @@ public final class Report {
     private static String line(String title, String contender, String unit, Round round) {
         return String.format(
                 Locale.ROOT,
-                "\"%s\",\"%s\",%s,%.1f,%d,%.1f,%.1f,%.3f",
+                "\"%s\",\"%s\",%s,%.1f,%d,%.1f,%.1f,%.3f,%d",
                 title,
                 contender,
                 unit,
@@ -142,6 +147,7 @@ public final class Report {
                 round.reading().turns(),
                 round.clientMicros(),
                 round.serverMicros(),
-                round.spread());
+                round.spread(),
+                round.reading().longestWait().toMillis());
     }
 }

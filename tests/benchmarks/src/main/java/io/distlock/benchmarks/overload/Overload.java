@@ -14,17 +14,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** Measures how goodput changes when more clients order a popular item than the pools can serve. Confined to one thread. */
+/** Measures how goodput changes when more clients order a popular item than the pools and request threads can serve. Confined to one thread. */
 public final class Overload implements Subject {
 
     private static final int NORMAL_CLIENTS = 8;
+    private static final int RETRYING_CLIENTS = 200;
+    private static final List<Integer> WAITING_CLIENTS = List.of(16, 200, 300, Sale.CLIENTS_MAX);
     private static final double RECOVERED_SHARE = 0.7;
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
+    private static final Duration RECOVERY_MAX = Duration.ofSeconds(15);
 
     private final List<String> databases;
     private final List<String> table = new ArrayList<>(List.of(
-            "| Database | Clients | Orders/s | Relative to 8 clients | Failed requests | Recovery |",
+            "| Deployment | Clients | Orders/s | Relative to 8 clients | Failed requests | Recovery |",
             "|---|---|---:|---:|---:|---:|"));
 
     /** @param databases {@code postgresql}, {@code mysql} or both */
@@ -35,34 +37,49 @@ public final class Overload implements Subject {
     @Override
     public void compare(Comparison comparison) throws Exception {
         for (String database : databases) {
-            try (DatabaseServer server = start(database);
-                    Sale sale = new Sale(server);
-                    Clients clients = new Clients(sale)) {
-                for (boolean retries : List.of(false, true)) {
-                    var unused = clients.run(NORMAL_CLIENTS, retries, comparison.warmUp());
-                }
-                measure(database, clients, comparison.length());
-                sale.audit(clients.acknowledged());
-            } finally {
-                System.clearProperty(DatabaseServer.KIND);
-            }
+            run(database, 1, comparison);
+            run(database, 2, comparison);
         }
         table.forEach(System.out::println);
         Files.write(Files.createDirectories(Path.of("target", "benchmarks")).resolve("overload.txt"), table);
     }
 
-    private void measure(String database, Clients clients, Duration length) throws Exception {
-        Load normal = clients.run(NORMAL_CLIENTS, false, length);
-        add(database, "8", normal, normal, "");
-        for (int count : List.of(2 * NORMAL_CLIENTS, Sale.CLIENTS_MAX)) {
-            add(database, String.valueOf(count), clients.run(count, false, length), normal, "");
+    private void run(String database, int stockInstances, Comparison comparison) throws Exception {
+        String deployment = "%s, stock instances: %d".formatted(database, stockInstances);
+        if (!comparison.includes(deployment)) {
+            return;
         }
+        try (DatabaseServer server = start(database);
+                Sale sale = new Sale(server, stockInstances);
+                Clients clients = new Clients(sale)) {
+            measureWaiting(deployment, clients, comparison);
+            if (stockInstances == 1) {
+                measureRetrying(deployment, clients, comparison);
+            }
+            sale.audit(clients.acknowledged());
+        } finally {
+            System.clearProperty(DatabaseServer.KIND);
+        }
+    }
 
-        Load retrying = clients.run(NORMAL_CLIENTS, true, length);
-        Load surge = clients.run(Sale.CLIENTS_MAX, true, length);
+    /** Each load is compared with the normal one after it, so that a JVM that is still getting faster does not favor it. */
+    private void measureWaiting(String deployment, Clients clients, Comparison comparison) throws Exception {
+        var unused = clients.run(NORMAL_CLIENTS, false, comparison.warmUp());
+        for (int count : WAITING_CLIENTS) {
+            Load load = clients.run(count, false, comparison.length());
+            Load normal = clients.run(NORMAL_CLIENTS, false, comparison.length().dividedBy(2));
+            add(deployment, String.valueOf(count), load, normal, "");
+            add(deployment, "8", normal, normal, "");
+        }
+    }
+
+    private void measureRetrying(String deployment, Clients clients, Comparison comparison) throws Exception {
+        var unused = clients.run(NORMAL_CLIENTS, true, comparison.length());
+        Load normal = clients.run(NORMAL_CLIENTS, true, comparison.length());
+        Load surge = clients.run(RETRYING_CLIENTS, true, comparison.length());
         Load after = clients.run(NORMAL_CLIENTS, true, RECOVERY_MAX);
-        add(database, "8 that retry", retrying, retrying, "");
-        add(database, Sale.CLIENTS_MAX + " that retry", surge, retrying, recovery(after, retrying));
+        add(deployment, "8 that retry", normal, normal, "");
+        add(deployment, RETRYING_CLIENTS + " that retry", surge, normal, recovery(after, normal));
     }
 
     /** The time until the first second in which the normal number of clients has most of its former goodput again. */
@@ -75,11 +92,11 @@ public final class Overload implements Subject {
                 .orElse("over " + RECOVERY_MAX.toSeconds() + " s");
     }
 
-    private void add(String database, String clients, Load load, Load normal, String recovery) {
+    private void add(String deployment, String clients, Load load, Load normal, String recovery) {
         table.add(String.format(
                 Locale.ROOT,
                 "| %s | %s | %.0f | %.2f | %d | %s |",
-                database,
+                deployment,
                 clients,
                 load.goodput(),
                 load.goodput() / normal.goodput(),

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -26,10 +26,11 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Two instances of an order service and one of a stock service, with the default pools. Thread-safe. */
+/** Three instances of an order service and some of a stock service, with the default pools and request threads. Thread-safe. */
 final class Sale implements AutoCloseable {
 
-    static final int CLIENTS_MAX = 200;
+    /** More than two instances of Tomcat have request threads. */
+    static final int CLIENTS_MAX = 500;
 
     private static final int POPULAR = 0;
     private static final Duration SETTLING_MAX = Duration.ofMinutes(2);
@@ -37,18 +38,20 @@ final class Sale implements AutoCloseable {
     private final DatabaseServer server;
     private final JdbcTemplate purchases;
     private final JdbcTemplate items;
-    private final int stockPort = FreePorts.next();
-    private final List<Integer> orderPorts = List.of(FreePorts.next(), FreePorts.next());
+    private final List<Integer> stockPorts;
+    private final List<Integer> orderPorts = ports(3);
     private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
-    Sale(DatabaseServer server) {
+    Sale(DatabaseServer server, int stockInstances) {
         this.server = server;
+        this.stockPorts = ports(stockInstances);
         this.purchases = create("orders", "CREATE TABLE purchase (id VARCHAR(40) PRIMARY KEY)");
         this.items = create("stock", "CREATE TABLE item (id INT PRIMARY KEY, sold BIGINT NOT NULL)");
         items.update(IntStream.rangeClosed(POPULAR, CLIENTS_MAX)
                 .mapToObj("(%d, 0)"::formatted)
                 .collect(Collectors.joining(", ", "INSERT INTO item VALUES ", "")));
-        start("stock", Stock.class, stockPort);
+        stockPorts.forEach(port -> start("stock", Stock.class, port));
+
         orderPorts.forEach(port -> start("orders", Orders.class, port));
     }
 
@@ -87,6 +90,10 @@ final class Sale implements AutoCloseable {
         instances.forEach(ConfigurableApplicationContext::close);
     }
 
+    private static List<Integer> ports(int count) {
+        return Stream.generate(FreePorts::next).limit(count).toList();
+    }
+
     private JdbcTemplate create(String database, String table) {
         server.createDatabase(database);
         JdbcTemplate jdbc = new JdbcTemplate(DatabaseUrl.dataSource(server.jdbcUrl(database)));
@@ -105,9 +112,9 @@ final class Sale implements AutoCloseable {
                         "distlock.txn.log.type=jdbc",
                         "distlock.txn.services=orders,stock",
                         "distlock.txn.secret=one that all services of this benchmark share",
-                        "distlock.txn.idempotency.enabled=" + (application == Orders.class),
-                        "distlock.txn.http.targets.stock.url=http://127.0.0.1:" + stockPort,
-                        "distlock.txn.http.targets.orders.url=http://127.0.0.1:" + orderPorts.get(0))
+                        "distlock.txn.idempotency.enabled=" + (application == Orders.class))
+                .initializers(context -> context.getBeanFactory()
+                        .registerSingleton("balancer", new Balancer(Map.of("stock", stockPorts, "orders", orderPorts))))
                 .properties(
                         server instanceof PostgresServer postgres
                                 ? Map.of("spring.datasource.username", postgres.username())
@@ -120,12 +127,13 @@ final class Sale implements AutoCloseable {
     static class Orders {
 
         private final JdbcTemplate jdbc;
-        private final RestClient stock;
+        private final RestClient http;
+        private final Balancer balancer;
 
-        Orders(JdbcTemplate jdbc, RestClient.Builder http, Environment environment) {
+        Orders(JdbcTemplate jdbc, RestClient.Builder http, Balancer balancer) {
             this.jdbc = jdbc;
-            this.stock = http.baseUrl(environment.getRequiredProperty("distlock.txn.http.targets.stock.url"))
-                    .build();
+            this.http = http.build();
+            this.balancer = balancer;
         }
 
         /** Takes its connection after the calls, so its pool does not limit how many orders run. */
@@ -146,7 +154,10 @@ final class Sale implements AutoCloseable {
         }
 
         private void take(int item) {
-            stock.post().uri("/items/{id}", item).retrieve().toBodilessEntity();
+            http.post()
+                    .uri(balancer.choose("stock") + "/items/{id}", item)
+                    .retrieve()
+                    .toBodilessEntity();
         }
     }
 
