@@ -65,9 +65,14 @@ class ReleasedFormatIT extends ReleasedRegistersContract {
         redis.command("FLUSHALL");
     }
 
+    /** The field {@code !reign} quotes the server's {@code INFO}, which has one more line on Valkey. */
     @Override
     protected StoredRecords read() {
-        return RedisRecords.of(redis);
+        StoredRecords records = RedisRecords.of(redis);
+        List<String> lines = records.lines().stream()
+                .map(line -> line.replace("replicas_waiting_psync:0\\x0d\\x0a", ""))
+                .toList();
+        return new StoredRecords(records.writtenMillis(), lines);
     }
 
     /** An acceptor answers only on the server process that it was admitted on, so these take that from one that was made here. */
