@@ -2,6 +2,7 @@ package io.distlock.released;
 
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.catalog.Catalogs;
+import io.distlock.documentation.PublishedModule;
 import io.distlock.documentation.Repository;
 import java.nio.file.Files;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Settings that name an auto-configuration or a problem of a released version work with today's. */
+/** The auto-configuration names, problem IDs and artifact contents of a released version still exist. */
 @ParameterizedClass
 @MethodSource("baselines")
 class ReleasedIdentifiersTests {
@@ -35,6 +36,17 @@ class ReleasedIdentifiersTests {
                         .filter(Files::exists)
                         .flatMap(file -> Repository.read(file).lines())
                         .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                        .sorted()
+                        .toList());
+    }
+
+    /** No package spans two jars, so a package stands for its classes and their properties. */
+    @Test
+    void contentsOfArtifactsAreKept() {
+        Released.list(baseline, "contents")
+                .isKeptBy(PublishedModule.all().stream()
+                        .flatMap(module -> module.contents().map(content -> module.artifactId() + " " + content))
+                        .distinct()
                         .sorted()
                         .toList());
     }
