@@ -50,13 +50,13 @@ class ProblemsPageTests {
     }
 
     @Test
-    void eachProblemIsReportedSomewhere() {
+    void eachProblemIsNamedInMainSources() {
         assertThat(notNamedIn("/src/main/")).isEmpty();
     }
 
     /** The generated programs name problems as excuses, which proves nothing about them. */
     @Test
-    void eachProblemIsProvokedByATest() {
+    void eachProblemIsNamedInATest() {
         assertThat(notNamedIn("/src/test/")).isEmpty();
     }
 
