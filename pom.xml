@@ -36,12 +36,16 @@
 
   <!-- what is published; the profile "unpublished" has the others -->
   <modules>
+    <module>core/distlock-common</module>
     <module>core/distlock-jdbc</module>
     <module>core/consensus-core</module>
     <module>core/distlock-core</module>
     <module>core/txn-core</module>
-    <module>modules/distlock-spring-support</module>
-    <module>modules/distlock-console</module>
+    <module>spring/distlock-spring-support</module>
+    <module>spring/distlock-console</module>
+    <module>spring/txn-autoconfigure</module>
+    <module>spring/txn-remote</module>
+    <module>spring/txn-messaging</module>
     <module>txn-spring-boot-starter</module>
     <module>modules/txn-test</module>
     <module>starters/txn-jdbc-spring-boot-starter</module>
@@ -161,6 +165,11 @@
       </dependency>
       <dependency>
         <groupId>io.distlock</groupId>
+        <artifactId>distlock-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
         <artifactId>distlock-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -192,6 +201,21 @@
       <dependency>
         <groupId>io.distlock</groupId>
         <artifactId>distlock-spring-boot3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-autoconfigure</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-remote</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-messaging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

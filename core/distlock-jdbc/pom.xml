@@ -12,7 +12,7 @@
 
   <artifactId>distlock-jdbc</artifactId>
   <name>distlock-jdbc</name>
-  <description>What locks and transactions share: knowledge of databases, and the catalog of problems; not for applications</description>
+  <description>The SQL dialects that locks and transactions share; not for applications</description>
 
   <properties>
     <automatic.module.name>io.distlock.jdbc</automatic.module.name>
@@ -21,9 +21,14 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.distlock</groupId>
+      <artifactId>distlock-common</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>io.distlock</groupId>
+        <artifactId>distlock-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
         <artifactId>distlock-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -91,6 +96,21 @@
       <dependency>
         <groupId>io.distlock</groupId>
         <artifactId>txn-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-autoconfigure</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-remote</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-messaging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

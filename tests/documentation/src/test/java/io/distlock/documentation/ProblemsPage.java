@@ -73,7 +73,7 @@ final class ProblemsPage {
             service is not [probed](service-calls.md#probes) before its first call.
             """;
 
-    private static final String CATALOGS = "core/distlock-jdbc/src/main/java/io/distlock/diagnostics/catalog/";
+    private static final String CATALOGS = "core/distlock-common/src/main/java/io/distlock/diagnostics/catalog/";
     private static final String JAVADOC = "/\\*\\*((?:(?!\\*/).)*+)\\*/\\s*";
 
     /** What a constant's Javadoc says. The remedy is empty if the message has it all. */

@@ -9,7 +9,7 @@ class StrictMetadataTests {
 
     /** Neither value behaves like the unset property, so copying a documented default would change the checks. */
     @ParameterizedTest
-    @ValueSource(strings = {"distlock-autoconfigure", "txn-spring-boot-starter"})
+    @ValueSource(strings = {"distlock-autoconfigure", "spring/txn-autoconfigure"})
     void strictHasNoDefault(String module) {
         String metadata = Repository.read(Repository.ROOT.resolve(
                 module + "/src/main/resources/META-INF/additional-spring-configuration-metadata.json"));

@@ -12,6 +12,8 @@ import japicmp.filter.FieldFilter;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiField;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javassist.CtBehavior;
 import javassist.CtClass;
 import javassist.CtMember;
@@ -131,9 +134,16 @@ class ReleasedClasses {
         return jar;
     }
 
+    /** Searches the build, because modules move between releases. */
     private static Path classes(Path build, String module) {
-        Path grouped = build.resolve(module);
-        Path flat = build.resolve(Repository.artifactId(module));
-        return (Files.isDirectory(grouped) ? grouped : flat).resolve("target/classes");
+        try (Stream<Path> folders = Files.walk(build, 2)) {
+            return folders.filter(folder -> folder.endsWith(Repository.artifactId(module)))
+                    .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+                    .findFirst()
+                    .orElse(build.resolve(module))
+                    .resolve("target/classes");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -40,6 +40,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Tag("database")
 class RollingServiceUpdate {
 
+    private static final String SECRET = "0123456789abcdef0123456789abcdef";
+
     private enum Version {
         OLD_JTA,
         OLD_JOINED,
@@ -261,12 +263,12 @@ class RollingServiceUpdate {
                     "distlock.txn.http.clock-skew=0s"));
             properties.addAll(
                     nextVersion.isJoined()
-                            ? List.of("distlock.txn.services=order,stock,account", "distlock.txn.secret=" + Pod.SECRET)
+                            ? List.of("distlock.txn.services=order,stock,account", "distlock.txn.secret=" + SECRET)
                             : List.of(
                                     "distlock.txn.log.scope=service",
                                     "distlock.txn.xa.enabled=true",
                                     "distlock.txn.http.enabled=true",
-                                    "distlock.txn.http.secret=" + Pod.SECRET));
+                                    "distlock.txn.http.secret=" + SECRET));
             if (releaseHasJoinedMode && nextVersion.isJoined()) {
                 // With the outbox as a second store, a successor acknowledges COMMIT only if it recognizes the
                 // fingerprint.

@@ -7,7 +7,6 @@ import io.distlock.txn.tcc.Try;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
@@ -22,12 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** The service that the shop calls. It knows nothing of XA. */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration(
-        exclude = {
-            ArtemisAutoConfiguration.class,
-            DataJpaRepositoriesAutoConfiguration.class,
-            HibernateJpaAutoConfiguration.class
-        })
+@EnableAutoConfiguration(exclude = {DataJpaRepositoriesAutoConfiguration.class, HibernateJpaAutoConfiguration.class})
 @Import({XaPaymentApplication.Payments.class, XaPaymentApplication.Controller.class})
 class XaPaymentApplication {
 

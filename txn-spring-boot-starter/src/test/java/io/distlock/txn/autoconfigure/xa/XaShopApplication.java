@@ -13,7 +13,6 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
@@ -32,12 +31,7 @@ import org.springframework.web.client.RestClient;
  * in its first transaction.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration(
-        exclude = {
-            ArtemisAutoConfiguration.class,
-            DataJpaRepositoriesAutoConfiguration.class,
-            HibernateJpaAutoConfiguration.class
-        })
+@EnableAutoConfiguration(exclude = {DataJpaRepositoriesAutoConfiguration.class, HibernateJpaAutoConfiguration.class})
 @Import({XaShopApplication.Orders.class, XaShopApplication.Stock.class, DeathAtPoint.class})
 public class XaShopApplication {
 
