@@ -1,4 +1,4 @@
-/** The test of testing.md, and enough of the order service to run it. */
+/** A test with mocked services, as testing.md describes it, and enough of the order service to run it. */
 @NullMarked
 package io.distlock.documentation.snippet.testing;
 
