@@ -74,7 +74,7 @@ final class ProblemsPage {
             """;
 
     private static final String CATALOGS = "core/distlock-common/src/main/java/io/distlock/diagnostics/catalog/";
-    private static final String JAVADOC = "/\\*\\*((?:(?!\\*/).)*+)\\*/\\s*";
+    private static final String JAVADOC = "(?m)^ */\\*\\*((?:(?!\\*/).)*+)\\*/\\s*";
 
     /** What a constant's Javadoc says. The remedy is empty if the message has it all. */
     record Explanation(String cause, String consequence, String remedy) {}
