@@ -14,6 +14,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.messages</automatic.module.name>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <spring-cloud-stream.version>5.1.0</spring-cloud-stream.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
   </properties>
@@ -109,6 +110,12 @@
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-events-api</artifactId>
       <version>${spring-modulith.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler-spring-boot-4-starter</artifactId>
+      <version>${db-scheduler.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
