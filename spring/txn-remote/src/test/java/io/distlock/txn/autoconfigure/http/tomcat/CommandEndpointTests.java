@@ -22,6 +22,8 @@ import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.apache.tomcat.util.threads.TaskQueue;
+import org.apache.tomcat.util.threads.ThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,37 @@ class CommandEndpointTests {
 
         assertThat(await(get("/txn/command"))).isEqualTo(200);
         assertThat(blocking).isNotDone();
+    }
+
+    @Test
+    void laterCallWaitsForACustomExecutor() throws Exception {
+        CompletableFuture<Boolean> queued = new CompletableFuture<>();
+        ThreadPoolExecutor custom = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new TaskQueue()) {
+            @Override
+            public void execute(Runnable task) {
+                if (blocked.isDone()) {
+                    queued.complete(true);
+                }
+                super.execute(task);
+            }
+        };
+        endpoint.shutdownExecutor();
+        endpoint.setExecutor(custom);
+        endpoint.reserveThreadsFor("/txn/", contexts -> true);
+        try {
+            CompletableFuture<Integer> blocking = get("/block");
+            await(blocked);
+
+            CompletableFuture<Integer> laterCall = get("/later");
+            await(CompletableFuture.anyOf(queued, laterCall));
+
+            assertThat(laterCall).isNotDone();
+            released.complete(true);
+            assertThat(await(blocking)).isEqualTo(200);
+            assertThat(await(laterCall)).isEqualTo(200);
+        } finally {
+            custom.shutdown();
+        }
     }
 
     private CompletableFuture<Integer> get(String path) {
