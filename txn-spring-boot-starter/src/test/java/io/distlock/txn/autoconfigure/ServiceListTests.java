@@ -11,7 +11,12 @@ import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import java.io.IOException;
+import java.net.URL;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +89,27 @@ class ServiceListTests {
                     assertThat(properties.lockWait()).hasSeconds(1);
                     assertThat(context).doesNotHaveBean(BranchCaller.class).hasBean("joinedConnections");
                 });
+    }
+
+    @Test
+    void propertiesOfAllModulesAreKnownInAShadedJar() {
+        ClassLoader shaded = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            public Enumeration<URL> getResources(String name) throws IOException {
+                List<URL> files = Collections.list(super.getResources(name));
+                if (name.endsWith("configuration-metadata.json")) {
+                    files.removeIf(file -> !file.getPath().contains("/txn-autoconfigure/"));
+                }
+                return Collections.enumeration(files);
+            }
+        };
+        ApplicationContextRunner strict =
+                application.withClassLoader(shaded).withPropertyValues("distlock.strict=true");
+
+        strict.withPropertyValues("distlock.txn.http.enabled=false", "distlock.txn.messages.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed());
+        strict.withPropertyValues("distlock.txn.timeot=5s")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("distlock.txn.timeot"));
     }
 
     @Test

@@ -30,6 +30,11 @@ final class KnownProperties {
 
     private static final Pattern MAP = Pattern.compile("java\\.util\\.Map<[^,]+,(.+)>");
 
+    /** The prefixes that have a metadata file of their own, with a class of their module. */
+    private static final Map<String, String> MODULES = Map.of(
+            "distlock.txn.http.", "io.distlock.txn.autoconfigure.http.HttpBranchProperties",
+            "distlock.txn.messages.", "io.distlock.txn.autoconfigure.messaging.TransactionalMessagesProperties");
+
     private KnownProperties() {}
 
     /** The properties of {@link ConfigurationProperties} beans, which are not created. A third-party bean owns its whole prefix. */
@@ -62,7 +67,20 @@ final class KnownProperties {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + METADATA, e);
         }
+        if (!known.isEmpty()) {
+            addModulesWithoutMetadata(known, loader);
+        }
         return known;
+    }
+
+    /** A shaded jar keeps only one metadata file, so any name below the prefixes of the others may be valid. */
+    private static void addModulesWithoutMetadata(List<KnownProperty> known, ClassLoader loader) {
+        MODULES.forEach((prefix, type) -> {
+            if (known.stream().noneMatch(property -> property.name().startsWith(prefix))
+                    && ClassUtils.isPresent(type, loader)) {
+                known.add(new KnownProperty(prefix + "**", false));
+            }
+        });
     }
 
     private static ResolvableType resolve(String type, ClassLoader loader) {
