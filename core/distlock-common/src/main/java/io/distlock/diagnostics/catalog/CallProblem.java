@@ -100,6 +100,14 @@ public enum CallProblem implements Problem {
             "%s is set, but distlock.txn.http.enabled is not, so a rollback does not undo calls to other services.",
             "Set it to true, or to false if that is intended."),
 
+    /** The application has {@code txn-autoconfigure} without the rest of the starter. Calls to other services stay after a rollback. */
+    MISSING_MODULE(
+            "calls.missing-module",
+            WARN,
+            "txn.autoconfigure.IncompleteSettings",
+            "txn-remote is not on the class path, so a rollback does not undo calls to other services.",
+            "Depend on txn-spring-boot-starter or txn-jdbc-spring-boot-starter, with their transitive dependencies."),
+
     /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
     SERVICE_WITHOUT_DISTLOCK(
             "calls.service-without-distlock",

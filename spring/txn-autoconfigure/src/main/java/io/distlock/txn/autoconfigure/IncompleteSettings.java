@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Reports settings for remote calls that have no effect, because calls would then leave their transactions unnoticed. */
 final class IncompleteSettings {
 
     private static final String ENABLED = "distlock.txn.http.enabled";
+    private static final String TRANSPORT = "io.distlock.txn.transport.ServiceBranches";
     private static final List<String> DETAILS = List.of("services", "targets", "secret", "keys");
 
     private static final Pattern SERVICES = Pattern.compile("(?i)((?:.*[._])?txn[._]services)(?:\\[\\d+]|_\\d+_?)?");
@@ -29,6 +31,10 @@ final class IncompleteSettings {
         if (properties.services().isEmpty()) {
             misplacedServices(environment)
                     .ifPresent(name -> problems.report(TransactionProblem.MISPLACED_SERVICES, name));
+        }
+        if (ServiceList.areReachable(environment)
+                && !ClassUtils.isPresent(TRANSPORT, IncompleteSettings.class.getClassLoader())) {
+            problems.report(CallProblem.MISSING_MODULE);
         }
         if (!properties.services().isEmpty()
                 || BooleanProperty.read(environment, ENABLED).isPresent()) {

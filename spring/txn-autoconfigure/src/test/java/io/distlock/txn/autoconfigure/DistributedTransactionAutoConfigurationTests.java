@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -71,6 +72,21 @@ class DistributedTransactionAutoConfigurationTests {
                 .withBean(Soon.class, Soon::new, definition -> definition.setLazyInit(true))
                 .run(context ->
                         assertThat(context).getFailure().hasMessageContaining("timeout = \"soon\" is not a duration"));
+    }
+
+    @Test
+    void listedServicesWithoutTheRemoteModuleAreReported() {
+        ApplicationContextRunner service = runner.withPropertyValues(
+                MEMORY,
+                "spring.application.name=order",
+                "distlock.txn.services=order,stock",
+                "distlock.txn.log.type=memory",
+                "distlock.diagnostics.reject=" + CallProblem.MISSING_MODULE.id());
+
+        service.run(
+                context -> assertThat(context).getFailure().hasStackTraceContaining(CallProblem.MISSING_MODULE.tag()));
+        service.withPropertyValues("distlock.txn.http.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
