@@ -28,6 +28,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -76,6 +77,12 @@ public final class DistributedTransactionAdviceAutoConfiguration {
     NothingToCoordinateCheck nothingToCoordinateCheck(
             ApplicationContext context, TransactionEngines engines, DistributedTransactionValidator validator) {
         return new NothingToCoordinateCheck(context, engines, validator);
+    }
+
+    @Bean
+    @ConditionalOnClass(name = DubboReferenceCheck.REFERENCE)
+    DubboReferenceCheck dubboReferenceCheck(ApplicationContext context, DistributedTransactionValidator validator) {
+        return new DubboReferenceCheck(context, validator);
     }
 
     /** Exists before most other beans, so it takes nothing but the environment, and looks up the rest when it is needed. */
