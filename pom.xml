@@ -48,6 +48,7 @@
     <module>spring/txn-messaging</module>
     <module>txn-spring-boot-starter</module>
     <module>modules/txn-test</module>
+    <module>modules/txn-dubbo</module>
     <module>starters/txn-jdbc-spring-boot-starter</module>
     <module>distlock-autoconfigure</module>
     <module>modules/distlock-test</module>
@@ -135,6 +136,7 @@
     <!-- belongs to the Boot above and refuses to start with others: 5.0.5 for 4.0 and 4.1; the interface that we ask is the same -->
     <spring-cloud-commons.version>5.1.0</spring-cloud-commons.version>
     <druid.version>1.2.28</druid.version>
+    <dubbo.version>3.3.7</dubbo.version>
     <redisson.version>4.8.0</redisson.version>
     <rocketmq-spring.version>2.3.6</rocketmq-spring.version>
     <rocketmq-client.version>5.3.2</rocketmq-client.version> <!-- that of rocketmq-spring -->
@@ -226,6 +228,11 @@
       <dependency>
         <groupId>io.distlock</groupId>
         <artifactId>txn-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
+        <artifactId>txn-dubbo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -125,6 +125,11 @@
       </dependency>
       <dependency>
         <groupId>io.distlock</groupId>
+        <artifactId>txn-dubbo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distlock</groupId>
         <artifactId>txn-jdbc-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -58,6 +58,11 @@
     </dependency>
     <dependency>
       <groupId>io.distlock</groupId>
+      <artifactId>txn-dubbo</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.distlock</groupId>
       <artifactId>distlock-tck</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,0 +1,36 @@
+package io.distlock.txn.dubbo;
+
+import java.util.Objects;
+import org.apache.dubbo.common.extension.Activate;
+import org.apache.dubbo.config.AbstractInterfaceConfig;
+import org.apache.dubbo.config.ConfigPostProcessor;
+import org.apache.dubbo.config.ReferenceConfig;
+import org.apache.dubbo.config.ServiceConfig;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps distlock's filters where {@code filter = "-default"} removes all automatic ones, which would let calls escape. Stateless. */
+@Activate
+@SuppressWarnings("rawtypes") // as in Dubbo's interface
+public final class RequiredFilters implements ConfigPostProcessor {
+
+    @Override
+    public void postProcessReferConfig(ReferenceConfig reference) {
+        keep("distlock-consumer", reference, reference.getConsumer());
+    }
+
+    @Override
+    public void postProcessServiceConfig(ServiceConfig service) {
+        if (!service.getScopeModel().isInternal()) {
+            keep("distlock-provider", service, service.getProvider());
+        }
+    }
+
+    private static void keep(
+            String filter, AbstractInterfaceConfig config, @Nullable AbstractInterfaceConfig defaults) {
+        String own = Objects.toString(config.getFilter(), "");
+        String all = defaults == null ? own : own + "," + defaults.getFilter();
+        if (all.contains("-default") && !all.contains(filter)) {
+            config.setFilter(own.isEmpty() ? filter : own + "," + filter);
+        }
+    }
+}
