@@ -54,6 +54,12 @@
       </modules>
     </profile>
     <profile>
+      <id>dubbo</id>
+      <modules>
+        <module>dubbo-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <id>rocketmq</id>
       <modules>
         <module>rocketmq-server</module>
