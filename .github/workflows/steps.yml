@@ -49,6 +49,8 @@ jobs:
           fetch-depth: 0 # the compatibility and lint steps read released commits
           persist-credentials: false
       - uses: ./.github/actions/setup
+      - if: matrix.step == 'dubbo' # its tests run in a network namespace
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: '"$SCRIPT" "$STEP"'
         env:
           STEP: ${{ matrix.step }}
