@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.dubbo.config.MethodConfig;
 import org.apache.dubbo.config.ReferenceConfig;
+import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.rpc.RpcContext;
 import org.apache.dubbo.rpc.RpcException;
 import org.apache.dubbo.rpc.model.ModuleModel;
@@ -39,9 +40,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 /** Each kind of Dubbo call, between application contexts in one JVM. */
@@ -216,6 +219,38 @@ class DubboCallsIT {
 
         assertThatThrownBy(() -> transactions.run(() -> ledger.write(id)))
                 .isInstanceOf(UnexpectedRollbackException.class);
+    }
+
+    @Test
+    void mockOfACallThatAConsumerFilterRefusedRollsBack() {
+        Ledger ledger = registered(reference -> {
+            reference.setProtocol("dubbo");
+            reference.setParameters(new HashMap<>(Map.of("migration.step", "FORCE_INTERFACE")));
+            reference.setProvidedBy("stock");
+            reference.setActives(1);
+            reference.setTimeout(200);
+            reference.setMock("return null");
+        });
+
+        whileOccupied(ledger, () -> assertThatThrownBy(() -> transactions.run(() -> ledger.writeAndWait(id)))
+                .isInstanceOf(UnexpectedRollbackException.class));
+    }
+
+    @Test
+    void refusedCallDoesNotRaiseTheLimitOfItsProvider() {
+        var service = new ServiceConfig<Ledger>(stock.getBean(ModuleModel.class));
+        service.setInterface(Ledger.class);
+        service.setRef((Ledger) stock.getBean(ServiceConfig.class).getRef());
+        service.setGroup("limited");
+        service.setRegister(false);
+        service.setExecutes(1);
+        service.export();
+        Ledger ledger = direct("dubbo", reference -> reference.setGroup("limited"));
+
+        whileOccupied(ledger, () -> {
+            assertDooms(() -> ledger.writeAndWait(id), "executes");
+            assertThatThrownBy(() -> ledger.writeAndWait(id)).hasMessageContaining("executes");
+        });
     }
 
     @Test
@@ -406,6 +441,54 @@ class DubboCallsIT {
                 .close();
 
         assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
+    }
+
+    @Test
+    @Order(LAST)
+    void providerWithoutTheModuleWarns(CapturedOutput output) {
+        String exclusion = "spring.autoconfigure.exclude=" + DubboBranchAutoConfiguration.class.getName();
+        SpringApplication.run(OnlyProvider.class, deployment.arguments("shipping", exclusion))
+                .close();
+
+        assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
+    }
+
+    @Test
+    @Order(LAST)
+    void moduleWithoutListedServicesWarns(CapturedOutput output) {
+        start("shipping", "distlock.txn.services=", "distlock.txn.http.enabled=false", "distlock.strict=false")
+                .close();
+
+        assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
+    }
+
+    @EnableAutoConfiguration
+    static class OnlyProvider {
+
+        @Bean
+        ServiceConfig<Ledger> service(ModuleModel module) {
+            return new ServiceConfig<>(module);
+        }
+    }
+
+    /** Runs calls that must not arrive, while another call is in the same method. */
+    private void whileOccupied(Ledger ledger, Runnable calls) {
+        arrivals.release = new CompletableFuture<>();
+        CompletableFuture<Void> holder = CompletableFuture.runAsync(
+                () -> {
+                    RpcContext.getClientAttachment()
+                            .setAttachment("timeout", Long.toString(TestTimeout.NEVER.toMillis()));
+                    ledger.writeAndWait("holder-" + id);
+                },
+                task -> new Thread(task).start());
+        try {
+            await().atMost(TestTimeout.LIMIT).until(() -> arrivals.ids.contains("holder-" + id));
+            calls.run();
+        } finally {
+            arrivals.release.complete(true);
+        }
+        holder.join();
+        assertThat(arrivals.ids).doesNotContain(id);
     }
 
     private void assertJoins(Consumer<String> write, String... services) {

@@ -108,13 +108,13 @@ public enum CallProblem implements Problem {
             "txn-remote is not on the class path, so a rollback does not undo calls to other services.",
             "Depend on txn-spring-boot-starter or txn-jdbc-spring-boot-starter, with their transitive dependencies."),
 
-    /** An application with transactions has Dubbo references, but not {@code txn-dubbo}. Its Dubbo calls stay after a rollback. */
+    /** An application with transactions uses Dubbo, but lacks {@code txn-dubbo} or {@code distlock.txn.services}. Its Dubbo calls stay after a rollback. */
     DUBBO_WITHOUT_MODULE(
             "calls.dubbo-without-module",
             WARN,
             "txn.autoconfigure.advice.DubboReferenceCheck",
-            "This application has Dubbo references, whose calls do not join distributed transactions, so a rollback does not undo them.",
-            "Add io.distlock:txn-dubbo and distlock.txn.services to their providers, and then to this application."),
+            "The Dubbo calls of this application do not join distributed transactions, so a rollback does not undo them.",
+            "Add io.distlock:txn-dubbo and distlock.txn.services to the providers, and then to their consumers."),
 
     /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
     SERVICE_WITHOUT_DISTLOCK(
