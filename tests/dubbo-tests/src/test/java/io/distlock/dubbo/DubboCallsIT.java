@@ -222,38 +222,6 @@ class DubboCallsIT {
     }
 
     @Test
-    void mockOfACallThatAConsumerFilterRefusedRollsBack() {
-        Ledger ledger = registered(reference -> {
-            reference.setProtocol("dubbo");
-            reference.setParameters(new HashMap<>(Map.of("migration.step", "FORCE_INTERFACE")));
-            reference.setProvidedBy("stock");
-            reference.setActives(1);
-            reference.setTimeout(200);
-            reference.setMock("return null");
-        });
-
-        whileOccupied(ledger, () -> assertThatThrownBy(() -> transactions.run(() -> ledger.writeAndWait(id)))
-                .isInstanceOf(UnexpectedRollbackException.class));
-    }
-
-    @Test
-    void refusedCallDoesNotRaiseTheLimitOfItsProvider() {
-        var service = new ServiceConfig<Ledger>(stock.getBean(ModuleModel.class));
-        service.setInterface(Ledger.class);
-        service.setRef((Ledger) stock.getBean(ServiceConfig.class).getRef());
-        service.setGroup("limited");
-        service.setRegister(false);
-        service.setExecutes(1);
-        service.export();
-        Ledger ledger = direct("dubbo", reference -> reference.setGroup("limited"));
-
-        whileOccupied(ledger, () -> {
-            assertDooms(() -> ledger.writeAndWait(id), "executes");
-            assertThatThrownBy(() -> ledger.writeAndWait(id)).hasMessageContaining("executes");
-        });
-    }
-
-    @Test
     void responsesWithoutAServiceMethodNeedNoVote() {
         Ledger cached = direct("dubbo", reference -> reference.setCache("lru"));
         Ledger mocked = registered(reference -> reference.setMock("force:return 7"));
@@ -456,7 +424,12 @@ class DubboCallsIT {
     @Test
     @Order(LAST)
     void moduleWithoutListedServicesWarns(CapturedOutput output) {
-        start("shipping", "distlock.txn.services=", "distlock.txn.http.enabled=false", "distlock.strict=false")
+        start(
+                        "shipping",
+                        "dubbo.provider.export=false",
+                        "distlock.txn.services=",
+                        "distlock.txn.http.enabled=false",
+                        "distlock.strict=false")
                 .close();
 
         assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
@@ -469,26 +442,6 @@ class DubboCallsIT {
         ServiceConfig<Ledger> service(ModuleModel module) {
             return new ServiceConfig<>(module);
         }
-    }
-
-    /** Runs calls that must not arrive, while another call is in the same method. */
-    private void whileOccupied(Ledger ledger, Runnable calls) {
-        arrivals.release = new CompletableFuture<>();
-        CompletableFuture<Void> holder = CompletableFuture.runAsync(
-                () -> {
-                    RpcContext.getClientAttachment()
-                            .setAttachment("timeout", Long.toString(TestTimeout.NEVER.toMillis()));
-                    ledger.writeAndWait("holder-" + id);
-                },
-                task -> new Thread(task).start());
-        try {
-            await().atMost(TestTimeout.LIMIT).until(() -> arrivals.ids.contains("holder-" + id));
-            calls.run();
-        } finally {
-            arrivals.release.complete(true);
-        }
-        holder.join();
-        assertThat(arrivals.ids).doesNotContain(id);
     }
 
     private void assertJoins(Consumer<String> write, String... services) {

@@ -31,17 +31,14 @@ public final class BranchClusterFilter implements ClusterFilter {
         try {
             return invoker.invoke(invocation);
         } catch (RpcException e) {
-            // A broadcast sends copies of the invocation.
-            boolean unsent =
-                    !e.isBiz() && !cluster.equals("broadcast") && invocation.get(BranchConsumerFilter.SENT) == null;
-            if (unsent || e.isForbidden() || e.isNoInvokerAvailableAfterFilter()) {
+            if (e.isForbidden() || e.isNoInvokerAvailableAfterFilter()) {
                 reportUnavailable(candidates(invoker, invocation).get(0), e);
             }
             throw e;
         }
     }
 
-    /** A call that reaches no provider counts as one without a response, even if a mock then hides the exception. */
+    /** A service without providers counts as one that does not respond, even if a mock then hides the exception. */
     private static void reportUnavailable(Call call, RpcException failure) {
         try {
             call.service().flatMap(known -> call.open()).ifPresent(branch -> branch.failed(failure));

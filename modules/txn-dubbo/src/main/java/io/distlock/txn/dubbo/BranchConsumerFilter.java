@@ -23,7 +23,7 @@ import org.apache.dubbo.rpc.support.RpcUtils;
 public final class BranchConsumerFilter implements Filter {
 
     /** An attribute of an invocation that was sent as a branch: its exception, or else true. Dubbo retries with the same attributes. */
-    static final String SENT = "distlock.sent";
+    private static final String SENT = "distlock.sent";
 
     @Override
     public Result invoke(Invoker<?> invoker, Invocation invocation) {

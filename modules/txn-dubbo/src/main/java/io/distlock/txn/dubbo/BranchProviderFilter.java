@@ -54,9 +54,6 @@ public final class BranchProviderFilter implements Filter {
             throw new RpcException(handled.failure().orElseThrow().getMessage());
         }
         AppResponse response = returned.get();
-        if (!response.hasException() && handled.failure().orElse(null) instanceof RpcException refusal) {
-            throw refusal; // as a result, the filter that threw it would release a permit that it never granted
-        }
         handled.failure().ifPresent(response::setException);
         response.setAttachment(Attachments.VOTE, handled.vote().get());
         handled.writes().ifPresent(value -> response.setAttachment(Attachments.WRITES, value));
