@@ -69,8 +69,9 @@ class LinkageIT {
     private static List<ClassFile> classesBelow(Path root) throws IOException {
         List<ClassFile> classes = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
+            for (Path file : files.filter(
+                            each -> each.toString().endsWith(".class") && !each.endsWith("module-info.class"))
+                    .toList()) {
                 classes.add(ClassFile.read(Files.readAllBytes(file)));
             }
         }
