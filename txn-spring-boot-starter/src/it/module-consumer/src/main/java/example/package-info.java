@@ -1,0 +1,2 @@
+/** A named module that uses each part of the transaction starter. */
+package example;
