@@ -222,25 +222,6 @@ class DubboCallsIT {
     }
 
     @Test
-    void refusedCallKeepsItsVoteAndTheLimitOfItsProvider() {
-        var service = new ServiceConfig<Ledger>(stock.getBean(ModuleModel.class));
-        service.setInterface(Ledger.class);
-        service.setRef((Ledger) stock.getBean(ServiceConfig.class).getRef());
-        service.setGroup("limited");
-        service.setRegister(false);
-        service.setExecutes(1);
-        service.export();
-        Ledger ledger = direct("dubbo", reference -> reference.setGroup("limited"));
-
-        whileOccupied(ledger, () -> {
-            transactions.run(
-                    () -> assertThatThrownBy(() -> ledger.writeAndWait(id)).hasMessageContaining("executes"));
-            assertThatThrownBy(() -> ledger.writeAndWait(id)).hasMessageContaining("executes");
-        });
-        assertJoins(ledger::writeAndWait, "stock");
-    }
-
-    @Test
     void responsesWithoutAServiceMethodNeedNoVote() {
         Ledger cached = direct("dubbo", reference -> reference.setCache("lru"));
         Ledger mocked = registered(reference -> reference.setMock("force:return 7"));
@@ -461,26 +442,6 @@ class DubboCallsIT {
         ServiceConfig<Ledger> service(ModuleModel module) {
             return new ServiceConfig<>(module);
         }
-    }
-
-    /** Runs calls that must not arrive, while another call is in the same method. */
-    private void whileOccupied(Ledger ledger, Runnable calls) {
-        arrivals.release = new CompletableFuture<>();
-        CompletableFuture<Void> holder = CompletableFuture.runAsync(
-                () -> {
-                    RpcContext.getClientAttachment()
-                            .setAttachment("timeout", Long.toString(TestTimeout.NEVER.toMillis()));
-                    ledger.writeAndWait("holder-" + id);
-                },
-                task -> new Thread(task).start());
-        try {
-            await().atMost(TestTimeout.LIMIT).until(() -> arrivals.ids.contains("holder-" + id));
-            calls.run();
-        } finally {
-            arrivals.release.complete(true);
-        }
-        holder.join();
-        assertThat(arrivals.ids).doesNotContain(id);
     }
 
     private void assertJoins(Consumer<String> write, String... services) {

@@ -6,23 +6,19 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.dubbo.common.URL;
 import org.apache.dubbo.common.constants.CommonConstants;
 import org.apache.dubbo.common.extension.Activate;
 import org.apache.dubbo.rpc.AppResponse;
 import org.apache.dubbo.rpc.AsyncRpcResult;
-import org.apache.dubbo.rpc.Constants;
 import org.apache.dubbo.rpc.Filter;
 import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.Invoker;
 import org.apache.dubbo.rpc.Result;
 import org.apache.dubbo.rpc.RpcContext;
 import org.apache.dubbo.rpc.RpcException;
-import org.apache.dubbo.rpc.RpcStatus;
 import org.apache.dubbo.rpc.support.RpcUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -46,9 +42,8 @@ public final class BranchProviderFilter implements Filter {
                         "This provider cannot join a distributed transaction. Set distlock.txn.services."));
 
         var returned = new AtomicReference<>(new AppResponse(invocation));
-        var chainReturned = new AtomicBoolean();
         Handled handled = beans.branches().handle(handler(invoker, invocation), contexts, writes, () -> {
-            AppResponse response = run(invoker, invocation, beans.coordinator(), chainReturned);
+            AppResponse response = run(invoker, invocation, beans.coordinator());
             returned.set(response);
             if (response.getException() instanceof Exception thrown) {
                 throw thrown;
@@ -57,9 +52,6 @@ public final class BranchProviderFilter implements Filter {
         });
         if (handled.vote().isEmpty()) {
             throw new RpcException(handled.failure().orElseThrow().getMessage());
-        }
-        if (!chainReturned.get()) {
-            takeExecutionPermit(invoker.getUrl(), RpcUtils.getMethodName(invocation));
         }
         AppResponse response = returned.get();
         handled.failure().ifPresent(response::setException);
@@ -70,18 +62,13 @@ public final class BranchProviderFilter implements Filter {
                 : AsyncRpcResult.newDefaultAsyncResult(response, invocation);
     }
 
-    private static AppResponse run(
-            Invoker<?> invoker,
-            Invocation invocation,
-            TransactionCoordinator coordinator,
-            AtomicBoolean chainReturned) {
+    private static AppResponse run(Invoker<?> invoker, Invocation invocation, TransactionCoordinator coordinator) {
         // The consumer of a generic call does not know the return type.
         Method method = ReflectionUtils.findMethod(
                 invoker.getInterface(), invocation.getMethodName(), invocation.getParameterTypes());
         String problem = "was not run, because it is asynchronous";
         if (method == null || !CompletionStage.class.isAssignableFrom(method.getReturnType())) {
             CompletableFuture<AppResponse> response = ((AsyncRpcResult) invoker.invoke(invocation)).getResponseFuture();
-            chainReturned.set(true);
             if (response.isDone() && !RpcContext.getServerAttachment().isAsyncStarted()) {
                 return response.join();
             }
@@ -92,13 +79,6 @@ public final class BranchProviderFilter implements Filter {
                         .formatted(handler(invoker, invocation), problem));
         coordinator.current().ifPresent(transaction -> transaction.setRollbackOnly(rejection));
         throw rejection;
-    }
-
-    /** Only a result can carry the vote of a refused call. Dubbo releases a permit of {@code executes} for every result, so it must hold one. */
-    private static void takeExecutionPermit(URL url, String method) {
-        if (url.getMethodParameter(method, Constants.EXECUTES_KEY, 0) > 0) {
-            RpcStatus.beginCount(url, method);
-        }
     }
 
     /** Tells overloads, groups and versions apart, because only repeated calls to the same handler may use the same tables. */
