@@ -99,7 +99,7 @@
     <long-lived.jvm>-XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:MaxJavaStackTraceDepth=24</long-lived.jvm>
     <test.jvm>${short-lived.jvm}</test.jvm>
     <!-- what a fork does is mostly to load classes and to compile them, so few: simulations of one module in one fork share what is compiled,
-      a fifth of the processor time of their tests. The cores, for which all others wait, have two. Integration tests mostly wait for servers
+      a fifth of the processor time of their tests. The modules for which others wait, and the last one, have two. Integration tests mostly wait for servers
       and leases: there are more there -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>

@@ -16,6 +16,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.txn</automatic.module.name>
+    <test.forks>2</test.forks>
     <test.jvm>${simulation.jvm}</test.jvm>
     <it.forks>4</it.forks>
   </properties>

@@ -14,6 +14,7 @@
 
   <properties>
     <automatic.module.name>io.distlock.documentation</automatic.module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
