@@ -34,7 +34,7 @@ public enum DatabaseProblem implements Problem {
      * A service that accepts calls keeps its log in a database that cannot prepare transactions. Its own transactions work, but incoming calls
      * that write fail.
      *
-     * <p>On PostgreSQL, set {@code max_prepared_transactions} to at least {@code max_connections}, and restart the server.
+     * <p>On PostgreSQL, set {@code max_prepared_transactions} to the number of branches that can be prepared at once, such as 200, and restart the server.
      */
     CANNOT_PREPARE(
             "database.cannot-prepare",

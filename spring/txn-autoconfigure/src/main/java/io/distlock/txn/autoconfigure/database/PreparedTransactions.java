@@ -61,7 +61,7 @@ final class PreparedTransactions {
                 throw new TransactionConfigurationException(
                         "PostgreSQL behind '%s' cannot prepare transactions: max_prepared_transactions is 0"
                                 .formatted(bean),
-                        "Set max_prepared_transactions in postgresql.conf to at least its max_connections, and restart the server."
+                        "Set max_prepared_transactions in postgresql.conf to the number of branches that can be prepared at once, such as 200, and restart the server."
                                 + alternative);
             }
         }
