@@ -25,5 +25,10 @@
       <artifactId>txn-spring-boot-starter</artifactId>
       <version>@project.version@</version>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

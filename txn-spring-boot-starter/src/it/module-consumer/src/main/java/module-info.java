@@ -1,3 +1,15 @@
 module example {
     requires io.distlock.txn.autoconfigure;
+    requires spring.aop;
+    requires spring.beans;
+    requires spring.boot;
+    requires spring.boot.autoconfigure;
+    requires spring.context;
+    requires spring.core;
+
+    exports example.shop;
+
+    opens example.shop to
+            io.distlock.txn.autoconfigure,
+            spring.core;
 }

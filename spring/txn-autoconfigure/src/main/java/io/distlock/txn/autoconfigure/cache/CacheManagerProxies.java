@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.cache;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.synchronization.ApplicationFields;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -26,6 +27,7 @@ import org.springframework.core.NativeDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
@@ -113,8 +115,8 @@ final class CacheManagerProxies {
         ReflectionUtils.doWithFields(
                 type,
                 field -> {
-                    field.setAccessible(true);
-                    field.set(proxy, field.get(target));
+                    Assert.state(ApplicationFields.tryOpen(field), "The module of the field is not open");
+                    ReflectionUtils.setField(field, proxy, ReflectionUtils.getField(field, target));
                 },
                 field -> !Modifier.isStatic(field.getModifiers()));
     }

@@ -251,7 +251,7 @@ final class CallbackThreadLocals {
                 object.getClass(),
                 field -> Optional.ofNullable(ReflectionUtils.getField(field, object))
                         .ifPresent(reachable::add),
-                field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+                field -> !Modifier.isStatic(field.getModifiers()) && ApplicationFields.tryOpen(field));
         return reachable;
     }
 }

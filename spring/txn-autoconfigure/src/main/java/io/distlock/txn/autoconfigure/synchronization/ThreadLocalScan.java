@@ -101,7 +101,7 @@ final class ThreadLocalScan {
     }
 
     private void record(Field field, Use use) {
-        if (ThreadLocal.class.isAssignableFrom(field.getType()) && field.trySetAccessible()) {
+        if (ThreadLocal.class.isAssignableFrom(field.getType()) && ApplicationFields.tryOpen(field)) {
             uses.merge(field, use, BinaryOperator.maxBy(Comparator.naturalOrder()));
         }
     }
