@@ -1,0 +1,49 @@
+package io.distlock.txn.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distlock.txn.BranchId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The message table where MariaDB reads an empty literal as null. Other servers keep their default mode. */
+@Tag("database")
+class EmptyStringModeIT extends RelayFixture {
+
+    @BeforeAll
+    static void setMode() throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            if (connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")) {
+                execute("SET GLOBAL sql_mode = 'STRICT_TRANS_TABLES,EMPTY_STRING_IS_NULL'");
+            }
+        }
+        pool.getHikariPoolMXBean().softEvictConnections();
+    }
+
+    @Test
+    void failedDeliveryIsRecorded() throws Exception {
+        Instance one = new Instance(true);
+        rejected.add("a1");
+        one.commit("a1");
+
+        one.work();
+
+        assertThat(count("distlock_txn_message WHERE attempts = 1")).isOne();
+    }
+
+    @Test
+    void transactionCanBeMarked() throws SQLException {
+        BranchId branch = branchOf(new Instance(true).begin());
+        var table = new MessageTable("messages", transactions, Duration.ofMinutes(1));
+
+        try (Connection connection = pool.getConnection()) {
+            boolean marked = table.mark(connection, "distlock_txn_message", branch, -1);
+
+            assertThat(count("distlock_txn_message WHERE held")).isEqualTo(marked ? 1 : 0);
+        }
+    }
+}
