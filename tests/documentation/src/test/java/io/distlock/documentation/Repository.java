@@ -3,6 +3,7 @@ package io.distlock.documentation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -104,21 +105,18 @@ public final class Repository {
     }
 
     private static Stream<Path> files(Predicate<Path> wanted) {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            return files
-                    .filter(file -> !generated(ROOT.relativize(file)))
-                    .filter(wanted)
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList()
-                    .stream();
+        return filesBelow(ROOT).filter(wanted).filter(Files::isRegularFile).sorted();
+    }
+
+    /** Does not enter generated folders, where other processes of the build delete files. */
+    private static Stream<Path> filesBelow(Path folder) {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.toList().stream()
+                    .filter(entry -> !entry.endsWith(".git") && !entry.endsWith("target"))
+                    .flatMap(entry ->
+                            Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) ? filesBelow(entry) : Stream.of(entry));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static boolean generated(Path path) {
-        return path.startsWith(".git")
-                || Stream.iterate(path, p -> p != null, Path::getParent).anyMatch(p -> p.endsWith("target"));
     }
 }
