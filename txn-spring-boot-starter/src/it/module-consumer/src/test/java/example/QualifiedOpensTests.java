@@ -14,7 +14,8 @@ class QualifiedOpensTests {
     void cacheManagerThatIsOpenToTheStarterIsTracked() {
         assertTrue(ShopApplication.class.getModule().isNamed());
 
-        try (var context = SpringApplication.run(ShopApplication.class, "--distlock.txn.log.type=memory")) {
+        try (var context = SpringApplication.run(
+                ShopApplication.class, "--distlock.txn.log.type=memory", "--distlock.txn.log.memory.allowed=true")) {
             assertTrue(AopUtils.isAopProxy(context.getBean(CacheManager.class)));
         }
     }

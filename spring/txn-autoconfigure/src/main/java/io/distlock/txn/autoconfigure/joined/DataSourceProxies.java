@@ -6,6 +6,7 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.manager.CarriedTransaction;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.synchronization.ApplicationFields;
 import io.distlock.txn.engine.TransactionProblems;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -56,7 +57,10 @@ final class DataSourceProxies {
             Object result = invoke(invocation, database, connections);
             // Spring Boot's pool metrics read this field of the bean, which HikariCP sets for the first connection.
             Object bean = ((ProxyMethodInvocation) invocation).getProxy();
-            if (pool != null && factory.isProxyTargetClass() && pool.trySetAccessible() && pool.get(bean) == null) {
+            if (pool != null
+                    && factory.isProxyTargetClass()
+                    && ApplicationFields.tryOpen(pool)
+                    && pool.get(bean) == null) {
                 pool.set(bean, pool.get(target));
             }
             return result;

@@ -74,7 +74,7 @@ public final class SpringInternals {
         Field field =
                 ReflectionUtils.findField(synchronization.getClass(), null, TransactionalApplicationListener.class);
         return field != null
-                        && field.trySetAccessible()
+                        && ApplicationFields.tryOpen(field)
                         && ReflectionUtils.getField(field, synchronization)
                                 instanceof TransactionalApplicationListener<?> listener
                 ? Optional.of(listener)
