@@ -2,6 +2,7 @@ package io.distlock.txn.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,14 +15,18 @@ import org.junit.jupiter.api.Test;
 @Tag("database")
 class EmptyStringModeIT extends RelayFixture {
 
+    /** For each session, because the driver cannot connect if the mode is global. */
     @BeforeAll
     static void setMode() throws SQLException {
+        var replacement = new HikariDataSource();
+        pool.copyStateTo(replacement);
         try (Connection connection = pool.getConnection()) {
             if (connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")) {
-                execute("SET GLOBAL sql_mode = 'STRICT_TRANS_TABLES,EMPTY_STRING_IS_NULL'");
+                replacement.setConnectionInitSql("SET sql_mode = 'STRICT_TRANS_TABLES,EMPTY_STRING_IS_NULL'");
             }
         }
-        pool.getHikariPoolMXBean().softEvictConnections();
+        pool.close();
+        pool = replacement;
     }
 
     @Test
