@@ -8,9 +8,12 @@ import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Client;
 import io.distlock.generated.Options.Database;
+import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Lookup;
+import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Release;
+import io.distlock.generated.Options.Update;
 import io.distlock.generated.Options.View;
 import io.distlock.generated.Verdict.Difference;
 import java.sql.Connection;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -160,6 +164,17 @@ class GeneratedProgramsIT {
         assertThat(List.of(
                         Aspect.POOL, Aspect.THREAD, Aspect.STALE_ENTRIES, Aspect.LOST_ENTRIES, Aspect.STALE_ENTITIES))
                 .allSatisfy(aspect -> assertThat(observation.get(aspect)).hasSize(1));
+    }
+
+    @Test
+    void putInFailingScopeWithoutTransactionIsIncorrectAlone() {
+        Step put = step("updateCached", List.of(Item.TRANSACTION_AWARE, Update.PUT_TRANSACTIONAL));
+        Step scope = step("transaction", List.of(Manager.JPA, Propagation.SUPPORTS, Ending.EXCEPTION), put);
+        Step program = step("request", List.of(View.NONE), step("readConcurrently", List.of()), scope);
+
+        assertThat(runner.run(program::run, Mode.ALONE).get(Aspect.STALE_ENTRIES))
+                .hasSize(1);
+        assertThat(Integration.JOINED.allows(program)).isFalse();
     }
 
     private static Step step(String name, List<Object> arguments, Step... body) {

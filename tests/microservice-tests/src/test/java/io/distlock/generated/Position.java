@@ -8,6 +8,7 @@ import io.distlock.generated.Options.Item;
 import io.distlock.generated.Options.Listener;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Sql;
+import io.distlock.generated.Options.Update;
 import io.distlock.generated.Options.View;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,7 +54,7 @@ record Position(List<Step> blocks) {
             case "findProduct" -> mayUseJpa && !isIn("route");
             case "changeProduct" -> mayPersist && !isIn("route");
             case "rejectedChange", "readConcurrently", "readBeforeOutcome" -> !isIn("transaction");
-            case "updateCached" -> mayWrite() && mayUseJpa && !isIn("route");
+            case "updateCached" -> mayWrite() && mayUseJpa && !isIn("route") && !losesPut(step);
             case "readCached" -> !isIn("route");
             // A transaction-aware cache would discard the attempt with a rollback.
             case "countAttempt" -> !step.hasAny(Item.TRANSACTION_AWARE);
@@ -61,6 +62,14 @@ record Position(List<Step> blocks) {
                 step.hasAny(Listener.PERSISTS_BEFORE_COMMIT) ? mayPersist : hasTransaction() && mayWrite();
             default -> true;
         };
+    }
+
+    /** Spring discards the put when a scope without a transaction fails, although the write stays. An empty cache would hide that. */
+    private boolean losesPut(Step step) {
+        return step.hasAny(Item.TRANSACTION_AWARE)
+                && step.hasAny(Update.PUT, Update.PUT_TRANSACTIONAL)
+                && !hasTransaction()
+                && blocks.stream().anyMatch(Step::rollsBack);
     }
 
     private boolean mayBegin(Step step) {
