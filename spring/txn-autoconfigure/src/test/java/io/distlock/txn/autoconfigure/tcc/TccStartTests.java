@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.assertj.core.api.Assertions;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,18 +111,20 @@ class TccStartTests {
 
     @Test
     void openBranchesWithoutParticipantAreTold() {
-        runner.run(context -> {
+        runner.withPropertyValues("distlock.txn.tcc.cleanup-interval=20ms").run(context -> {
+            HealthIndicator health = context.getBean(HealthIndicator.class);
             context.getBean(JdbcTemplate.class)
                     .update(
                             "INSERT INTO distlock_txn_branch VALUES"
                                     + " ('0000000000000001-0000000000000002-3', '1', 'stock.take', 'TRIED', '{}', now(), now(), 0)");
 
-            context.getBean(AbandonedBranches.class).look(Assertions::fail);
+            await().atMost(TestTimeout.LIMIT)
+                    .until(() -> health.health().getDetails().containsKey("openBranchesWithoutParticipant"));
 
             assertThat(warnings()).anySatisfy(warning -> assertThat(warning)
                     .startsWith("1 ")
                     .contains(TccProblem.UNKNOWN_PARTICIPANT.tag(), "'stock.take'"));
-            assertThat(context.getBean(HealthIndicator.class).health().getDetails())
+            assertThat(health.health().getDetails())
                     .containsEntry("openBranchesWithoutParticipant", Map.of("stock.take", 1));
         });
     }
