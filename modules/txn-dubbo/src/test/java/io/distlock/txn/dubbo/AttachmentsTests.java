@@ -10,6 +10,13 @@ import org.junit.jupiter.api.Test;
 class AttachmentsTests {
 
     @Test
+    void namesAreThoseThatReleasedInstancesUse() {
+        assertThat(Attachments.CONTEXT).isEqualTo("distlock-dubbo-transaction");
+        assertThat(Attachments.VOTE).isEqualTo("distlock-dubbo-branches");
+        assertThat(Attachments.WRITES).isEqualTo("distlock-dubbo-writes");
+    }
+
+    @Test
     void takenValueIsNotPassedOn() {
         Map<String, Object> attachments = new HashMap<>(Map.of(Attachments.VOTE, "vote", "tenant", "a"));
 
