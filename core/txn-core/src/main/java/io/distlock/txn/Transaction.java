@@ -50,6 +50,9 @@ public interface Transaction {
     /** Rolls all branches back. Blocks as {@link #commit()} does. */
     Outcome rollback();
 
-    /** Completes when every branch has acknowledged, also after {@link #commit()} has returned; never exceptionally. */
+    /**
+     * Completes when every branch has acknowledged the outcome, or its service has repeatedly found nothing left to commit. That can be
+     * after {@link #commit()} has returned. It never completes exceptionally.
+     */
     CompletionStage<Outcome> completion();
 }

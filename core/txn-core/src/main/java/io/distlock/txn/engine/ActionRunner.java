@@ -149,6 +149,8 @@ final class ActionRunner {
             transaction.announce(announce.outcome());
         } else if (action instanceof Action.Settle settle) {
             transaction.settle(settle.outcome());
+        } else if (action instanceof Action.Complete complete) {
+            transaction.complete(complete.outcome());
         } else if (action instanceof Action.Finish finish) {
             if (finish.outcome() instanceof Outcome.Mixed && confirmations != null) {
                 keep(); // shows the operator which other branches to check

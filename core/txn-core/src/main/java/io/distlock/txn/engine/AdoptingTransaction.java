@@ -47,8 +47,13 @@ public interface AdoptingTransaction extends Transaction {
         return Optional.empty();
     }
 
-    /** The outcome, once all branches have ended except those that {@linkplain #enlistCall roll back in the background}. */
+    /** The outcome, once {@link #completion} waits at most for calls that {@linkplain #enlistCall roll back in the background}. */
     Optional<Outcome> settledOutcome();
+
+    /** Runs the action after the last commit command. A search for a witness can continue beyond {@link #completion}. */
+    default void whenFinished(Runnable action) {
+        var unused = completion().thenRun(action);
+    }
 
     /**
      * The service has answered: its branches take the place of the one by which it was called. A vote to roll back dooms the

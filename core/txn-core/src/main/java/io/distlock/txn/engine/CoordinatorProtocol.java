@@ -35,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoordinatorProtocol {
 
+    /**
+     * The caller and its locks wait for this many unconfirmed responses of a branch. Any instance on the right database would have found
+     * the branch if it were still prepared.
+     */
+    private static final int UNCONFIRMED_RESPONSES_AWAITED = 5;
+
     private final TransactionId id;
     private final boolean rollbackOnBranchFailure;
     private final int rollbackAttemptsMax;
@@ -47,7 +53,6 @@ final class CoordinatorProtocol {
     private boolean localIsOpen;
     private boolean recordStands; // a decision is in the log, and has to be collected
     private boolean fenced;
-    private boolean settled;
     private int decisionAttempts;
     private @Nullable Throwable rollbackCause;
     private @Nullable Throwable doubt;
@@ -106,8 +111,11 @@ final class CoordinatorProtocol {
         /** Tell the caller the outcome. */
         record Announce(Outcome outcome) implements Action {}
 
-        /** Let the caller return: only the rollback of unanswered calls is left. */
+        /** Let the caller return, while locks and callbacks wait for the rollback of unanswered calls. Can be repeated. */
         record Settle(Outcome outcome) implements Action {}
+
+        /** Also release locks and run callbacks: only the search for witnesses is left. Can be repeated. */
+        record Complete(Outcome outcome) implements Action {}
 
         /** Nothing is left to do. */
         record Finish(Outcome outcome) implements Action {}
@@ -138,6 +146,7 @@ final class CoordinatorProtocol {
         private Progress progress = Progress.OPEN;
         private boolean unanswered; // a call to a service that has not returned a vote
         private boolean awaitsWitness;
+        private int unconfirmedResponses; // since an instance last had work left
         private int attempts;
         private @Nullable Throwable lastFailure;
 
@@ -150,8 +159,12 @@ final class CoordinatorProtocol {
             return progress == Progress.OPEN || progress == Progress.FAILED || progress == Progress.PREPARED;
         }
 
+        private boolean delaysCompletion() {
+            return isUnfinished() && unconfirmedResponses < UNCONFIRMED_RESPONSES_AWAITED;
+        }
+
         private boolean delaysCaller() {
-            return isUnfinished() && !unanswered;
+            return delaysCompletion() && !unanswered;
         }
 
         private BranchReport report() {
@@ -569,15 +582,23 @@ final class CoordinatorProtocol {
 
     /** The branch's service finds nothing to commit and is asked again, which is not a failure. */
     List<Action> awaitsWitness(BranchId branch) {
-        branch(branch).awaitsWitness = true;
-        branch(branch).lastFailure = null;
-        return List.of();
+        Branch of = branch(branch);
+        if (!isAwaited(of)) {
+            return List.of();
+        }
+        of.awaitsWitness = true;
+        of.lastFailure = null;
+        of.unconfirmedResponses++;
+        return finishIfDone();
     }
 
     List<Action> unacknowledged(BranchId branch, Throwable failure) {
         Branch of = branch(branch);
         if (!isAwaited(of)) {
             return of.progress == Progress.LEFT_ALONE ? List.of(new Action.RollbackLater(branch)) : List.of();
+        }
+        if (failure instanceof UnfinishedException) {
+            of.unconfirmedResponses = 0;
         }
         of.awaitsWitness = false;
         of.lastFailure = failure;
@@ -652,10 +673,11 @@ final class CoordinatorProtocol {
             return List.of();
         }
         boolean committed = state == TransactionState.COMMITTING;
+        if (branches.values().stream().anyMatch(Branch::delaysCompletion)) {
+            return List.of(new Action.Settle(outcome(committed)));
+        }
         if (branches.values().stream().anyMatch(Branch::isUnfinished)) {
-            boolean first = !settled;
-            settled = true;
-            return first ? List.of(new Action.Settle(outcome(committed))) : List.of();
+            return List.of(new Action.Complete(outcome(committed)));
         }
         state = TransactionState.ENDED;
         List<Action> actions = new ArrayList<>();

@@ -56,6 +56,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final CompletableFuture<Outcome> announced = new CompletableFuture<>();
     private final CompletableFuture<Outcome> settled = new CompletableFuture<>();
     private final CompletableFuture<Outcome> completed = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> finished = new CompletableFuture<>();
     private volatile @Nullable Future<?> deadline;
     private volatile long endingNanos;
     private volatile boolean spansServices;
@@ -375,11 +376,18 @@ final class EngineTransaction implements AdoptingTransaction {
         }
     }
 
-    /** Only the rollback of unanswered calls is left. */
+    /** Lets the caller return. */
     void settle(Outcome outcome) {
         announce(outcome);
         settled.complete(outcome);
         mayReturn = true;
+    }
+
+    /** Also releases locks and runs callbacks. The transaction stays open while it searches for witnesses. */
+    void complete(Outcome outcome) {
+        announce(outcome);
+        completed.complete(outcome);
+        settle(outcome);
     }
 
     void finish(Outcome outcome) {
@@ -390,6 +398,7 @@ final class EngineTransaction implements AdoptingTransaction {
         announce(outcome);
         setup.listener().completed(this, outcome);
         completed.complete(outcome);
+        finished.complete(outcome);
         settle(outcome);
     }
 
@@ -397,8 +406,9 @@ final class EngineTransaction implements AdoptingTransaction {
         var unused = settled.thenRun(action);
     }
 
-    void whenFinished(Consumer<EngineTransaction> action) {
-        completed.thenAccept(outcome -> action.accept(this));
+    @Override
+    public void whenFinished(Runnable action) {
+        var unused = finished.thenRun(action);
     }
 
     // -- waiting

@@ -35,8 +35,8 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     private final CollectQueue collected;
     private final CompletionWarnings warnings;
     private final Map<TransactionId, EngineTransaction> open = new ConcurrentHashMap<>();
-    // Open transactions that only roll back unanswered calls do not count, so that one unavailable service cannot
-    // make the engine reject all transactions. Their attempts are limited.
+    // Open transactions that only roll back unanswered calls or search for a witness do not count, so that one
+    // service cannot make the engine reject all transactions. Both activities are limited.
     private final AtomicInteger unsettled = new AtomicInteger();
     private final ThreadLocal<@Nullable Transaction> bound = new ThreadLocal<>();
     // never starts again, so that no incarnation uses a number twice
@@ -85,7 +85,7 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
         open.put(id, transaction);
         unsettled.incrementAndGet();
         transaction.whenSettled(unsettled::decrementAndGet);
-        transaction.whenFinished(finished -> open.remove(finished.id()));
+        transaction.whenFinished(() -> open.remove(id));
         transaction.startDeadline();
         setup.listener().begun(transaction);
         setup.probe().reached(ProtocolProbe.Point.BEGUN, id);

@@ -1,7 +1,7 @@
 package io.distlock.txn.remote;
 
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
@@ -21,15 +21,15 @@ public final class VoteCounts {
 
     private final Map<BranchId, Integer> counts = new ConcurrentHashMap<>();
 
-    /** Remembers the counts until the transaction has completed. */
-    void add(Transaction transaction, List<VotedBranch> votes) {
+    /** Remembers the counts until the transaction has sent its last command. */
+    void add(AdoptingTransaction transaction, List<VotedBranch> votes) {
         if (transaction instanceof SubordinateTransaction) {
             return; // it passes them on in its own response
         }
         for (VotedBranch voted : votes) {
             if (voted.vote() == Vote.PREPARED) {
                 counts.put(voted.branch(), voted.count());
-                var unused = transaction.completion().thenRun(() -> counts.remove(voted.branch()));
+                transaction.whenFinished(() -> counts.remove(voted.branch()));
             }
         }
     }

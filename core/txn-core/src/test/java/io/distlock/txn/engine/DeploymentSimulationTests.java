@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions across services whose instances see different databases, alongside a copy of the environment or during a failover. */
@@ -74,6 +75,16 @@ class DeploymentSimulationTests {
                 .mustCatch(bug.name(), simulation -> WitnessScenario.playWithMovedAddresses(simulation, bug));
 
         assertThat(finding.failure()).hasMessageContainingAll("ROLLED_BACK", "COMMIT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNFINISHED_IS_UNCONFIRMED, too early", "UNCONFIRMED_IS_NOT_COUNTED, too long"})
+    void wrongWaitForAWitnessIsCaught(RemoteBug bug, String message) {
+        Seeds.Finding finding = Seeds.first(2_000)
+                .sometimes(RemoteScenario.SOMETIMES)
+                .mustCatch(bug.name(), simulation -> WitnessScenario.playWithMovedAddresses(simulation, bug));
+
+        assertThat(finding.failure()).hasMessageContaining(message);
     }
 
     @Test

@@ -36,6 +36,10 @@ enum RemoteBug {
     MISSING_BRANCH_IS_WITNESSED,
     /** After an address has moved: the initiator takes an unconfirmed response for an acknowledgement. */
     UNCONFIRMED_IS_ACKNOWLEDGED,
+    /** The initiator takes an unfinished response for an unconfirmed one, and releases its locks too early. */
+    UNFINISHED_IS_UNCONFIRMED,
+    /** The initiator takes an unconfirmed response for a failure, and keeps its locks too long. */
+    UNCONFIRMED_IS_NOT_COUNTED,
     /** After an address has moved: a vote counts one branch, however many it covers. */
     ONE_WITNESS_FOR_ALL,
     /** After an address has moved: the log deletes a decision instead of keeping it. */

@@ -100,6 +100,18 @@ final class RemoteHistory {
         told.put(transaction, outcome);
     }
 
+    /** Returns the listed branches that are still prepared, except where an instance can mistake another server for their database. */
+    List<BranchId> awaitingCommit(TransactionId transaction, List<SimulatedParticipant> databases) {
+        DecisionRecord commit = log.everCommitted(transaction).orElseThrow();
+        return databases.stream()
+                .filter(database -> !moved.contains(database.name))
+                .flatMap(database -> database.branches.entrySet().stream())
+                .filter(branch -> branch.getValue() == BranchStatus.PREPARED)
+                .map(Map.Entry::getKey)
+                .filter(branch -> branch.transaction().equals(transaction) && lists(commit, branch))
+                .toList();
+    }
+
     // -- what must be true
 
     void check(List<SimulatedParticipant> databases) {

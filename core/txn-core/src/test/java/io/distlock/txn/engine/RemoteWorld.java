@@ -15,9 +15,13 @@ record RemoteWorld(SimulatedWorld world, Map<String, SimulatedService> services,
             actors.addAll(service.instances);
         });
         world.play(actors, this::unrest);
-        history.check(services.values().stream()
+        history.check(databases());
+    }
+
+    List<SimulatedParticipant> databases() {
+        return services.values().stream()
                 .flatMap(service -> service.databases.stream())
-                .toList());
+                .toList();
     }
 
     private List<Object> unrest() {

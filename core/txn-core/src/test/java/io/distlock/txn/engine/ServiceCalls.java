@@ -32,6 +32,7 @@ final class ServiceCalls implements BranchCalls {
     private final Map<String, DataSourceView> databases = new TreeMap<>();
     private final Set<String> unseen = new TreeSet<>();
     private final RemoteOrders orders;
+    private final WitnessWaits waits;
     private final Set<String> participants = new TreeSet<>();
 
     /** @param claimed the databases that the instance reports as its own; more than it sees only as a deliberate bug */
@@ -43,10 +44,22 @@ final class ServiceCalls implements BranchCalls {
         this.remote = remote;
         this.client = client;
         this.orders = new RemoteOrders(remote.world(), client, remote.services());
+        this.waits = new WitnessWaits(remote);
         seen.forEach(database -> databases.put(database.name, new DataSourceView(remote, client, database)));
         claimed.forEach(database -> participants.add(database.name));
         participants.stream().filter(name -> !databases.containsKey(name)).forEach(unseen::add);
         remote.services().keySet().forEach(service -> participants.add(RemoteParticipant.nameOf(service)));
+    }
+
+    /** Shares everything but the {@link WitnessWaits}, because the responses to recovery do not count for a coordinator. */
+    ServiceCalls(ServiceCalls ofCoordinator) {
+        this.remote = ofCoordinator.remote;
+        this.client = ofCoordinator.client;
+        this.orders = ofCoordinator.orders;
+        this.waits = new WitnessWaits(remote);
+        databases.putAll(ofCoordinator.databases);
+        unseen.addAll(ofCoordinator.unseen);
+        participants.addAll(ofCoordinator.participants);
     }
 
     @Override
@@ -62,6 +75,10 @@ final class ServiceCalls implements BranchCalls {
     /** Returns the counts that its commands carry. */
     VoteCounts counts() {
         return orders.counts();
+    }
+
+    WitnessWaits waits() {
+        return waits;
     }
 
     String anyDatabase(RandomGenerator dice) {
@@ -97,6 +114,7 @@ final class ServiceCalls implements BranchCalls {
     @Override
     public CompletionStage<Void> commit(BranchId branch) {
         if (!isLocal(branch.participant())) {
+            waits.sendingCommit(branch);
             return remote.bug() == RemoteBug.NESTED_NOT_TOLD && RemoteHistory.isOnTheWay(branch.branch())
                     ? CompletableFuture.completedFuture(null)
                     : orders.send(serviceOf(branch.participant()), participant -> {
@@ -167,7 +185,14 @@ final class ServiceCalls implements BranchCalls {
     private void commit(RemoteParticipant participant, BranchId branch) throws Exception {
         try {
             participant.commit(branch);
+        } catch (UnfinishedException e) {
+            waits.unfinished(branch);
+            throw remote.bug() == RemoteBug.UNFINISHED_IS_UNCONFIRMED ? new UnconfirmedException(branch, e) : e;
         } catch (UnconfirmedException e) {
+            waits.unconfirmed(branch);
+            if (remote.bug() == RemoteBug.UNCONFIRMED_IS_NOT_COUNTED) {
+                throw new IllegalStateException(e);
+            }
             if (remote.bug() != RemoteBug.UNCONFIRMED_IS_ACKNOWLEDGED) {
                 throw e;
             }

@@ -3,6 +3,7 @@ package io.distlock.txn.engine;
 import io.distlock.simulation.Simulation;
 import io.distlock.simulation.VirtualProcess;
 import io.distlock.txn.BranchId;
+import io.distlock.txn.Transaction;
 import io.distlock.txn.recovery.Recovery;
 import io.distlock.txn.remote.CoordinatorLookup;
 import io.distlock.txn.remote.OutgoingCalls;
@@ -40,6 +41,7 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
     private @Nullable ServiceWork work;
     private @Nullable OrderTransactions orders;
     private @Nullable LogRequests logRequests;
+    private @Nullable WitnessWaits waits;
     private int roundsLeft;
 
     ServiceInstance(
@@ -72,6 +74,7 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
                 process,
                 databases,
                 remote.bug() == RemoteBug.UNSEEN_DATABASE_IS_EMPTY ? service.databases : databases);
+        waits = calls.waits();
         EngineSetup setup = EngineSetup.of(
                         log,
                         calls,
@@ -94,7 +97,10 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
                 calls,
                 new CoordinatorLookup(log, process::nanoTime, foreignLogs::hasOwner));
         work = new ServiceWork(remote, service, process, calls, new OutgoingCalls(runtime));
-        new Recovery(setup, world.recovery(), engine::isOpen, branch -> false, Optional.of(foreignLogs)).start();
+        EngineSetup ofRecovery = EngineSetup.of(log, new ServiceCalls(calls), setup.runtime(), setup.options())
+                .withListener(this)
+                .withProbe(setup.probe());
+        new Recovery(ofRecovery, world.recovery(), engine::isOpen, branch -> false, Optional.of(foreignLogs)).start();
         if (begins) {
             int left = orders == null ? roundsLeft : orders.roundsLeft();
             orders = new OrderTransactions(remote, process, engine, work, left);
@@ -122,6 +128,11 @@ final class ServiceInstance implements SimulatedActor, TransactionListener {
 
     boolean isQuiet() {
         return process.isAlive() && (orders == null || orders.isQuiet());
+    }
+
+    @Override
+    public void begun(Transaction transaction) {
+        Objects.requireNonNull(waits).watch((EngineTransaction) transaction);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.VotedBranch;
 import io.distlock.txn.spi.Vote;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class MiscountedVotes {
     /** Records a count of one for each prepared vote in a response. */
     public static void countOne(VoteCounts counts, Transaction transaction, List<String> response) {
         counts.add(
-                transaction,
+                (AdoptingTransaction) transaction,
                 response.stream()
                         .flatMap(header -> PREPARED.matcher(header).results())
                         .map(vote ->

@@ -36,11 +36,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.awaitility.Awaitility;
@@ -122,6 +126,63 @@ class WitnessTests {
     }
 
     @Test
+    void callerAndLocksWaitForFiveUnconfirmedResponsesAndTheSearchContinues() {
+        CompletableFuture<RemoteBranches> sixth = new CompletableFuture<>();
+        balancer = n -> n < 5 ? instance(copy) : Services.await(sixth);
+        Transaction transaction = beginWithStock();
+
+        assertThat(transaction.commit()).isEqualTo(new Outcome.Committed(transaction.id(), List.of()));
+        assertThat(transaction.completion()).isCompleted();
+        assertThat(engine.isOpen(transaction.id())).isTrue();
+
+        sixth.complete(instance(copy));
+        assertThat(decision(awaitEnd(transaction)).isUnconfirmed()).isTrue();
+    }
+
+    @Test
+    void searchKeepsTheCountOfTheVoteAfterTheCompletion() {
+        balancer = n -> instance(n < 10 ? copy : stock);
+
+        assertDeleted(commit(beginWithStock()));
+    }
+
+    @Test
+    void unfinishedResponseRestartsTheCount() {
+        stock.failsToCommit = true;
+        balancer = n -> n == 4 ? voter : instance(copy);
+
+        assertThat(commandsUntilCompletion(beginWithStock())).isEqualTo(10);
+    }
+
+    @Test
+    void instanceWithoutTheDatabaseNeitherCountsNorRestartsTheCount() {
+        balancer = n -> instance(n % 2 == 0 ? copy : new Database("archive"));
+
+        assertThat(commandsUntilCompletion(beginWithStock())).isEqualTo(9);
+    }
+
+    @Test
+    void thirdLevelCallThatTwoInstancesCommitInPartsCompletesBeforeTheSearchEnds() {
+        Database queue = new Database("queue");
+        Supplier<RemoteBranches> instances =
+                () -> services.service("inventory", calls(stock.participant(), queue.participant()), 21);
+        balancer = n -> {
+            queue.failsToCommit = !stock.prepared.isEmpty();
+            return instances.get();
+        };
+        Transaction transaction = engine.begin(TransactionOptions.of("order"));
+        Consumer<Transaction> third = second -> services.call(second, "inventory", instances.get(), work -> {
+            stock.write(work);
+            queue.write(work);
+        });
+        services.call(transaction, "inventory", voter, first -> services.call(first, "inventory", voter, third));
+
+        assertThat(commandsUntilCompletion(transaction)).isLessThan(10);
+        assertThat(List.of(stock.commits.get(), queue.commits.get())).containsOnly(1);
+        assertThat(decision(transaction.id()).isUnconfirmed()).isTrue();
+    }
+
+    @Test
     void witnessOfOneBranchDoesNotVouchForAnotherInTheSameDatabase() {
         balancer = n -> instance(stock);
         Transaction transaction = engine.begin(TransactionOptions.of("order"));
@@ -169,7 +230,7 @@ class WitnessTests {
         transaction.commit();
 
         assertThat(Services.await(transaction.completion())).isInstanceOf(Outcome.Mixed.class);
-        assertThat(decision(transaction.id()).heuristics())
+        assertThat(decision(awaitEnd(transaction)).heuristics())
                 .extracting(Heuristic::isUnconfirmed)
                 .containsExactly(false, true);
     }
@@ -269,6 +330,18 @@ class WitnessTests {
         return commit(transaction);
     }
 
+    private Transaction beginWithStock() {
+        Transaction transaction = engine.begin(TransactionOptions.of("order"));
+        services.call(transaction, "inventory", voter, stock::write);
+        return transaction;
+    }
+
+    private int commandsUntilCompletion(Transaction transaction) {
+        CompletionStage<Integer> sent = transaction.completion().thenApply(outcome -> commands.get());
+        commit(transaction);
+        return Services.await(sent);
+    }
+
     private void call(Transaction caller, int levels) {
         services.call(caller, "inventory", voter, work -> {
             if (levels > 1) {
@@ -283,6 +356,10 @@ class WitnessTests {
     private TransactionId commit(Transaction transaction) {
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
         assertThat(Services.await(transaction.completion())).isInstanceOf(Outcome.Committed.class);
+        return awaitEnd(transaction);
+    }
+
+    private TransactionId awaitEnd(Transaction transaction) {
         Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> !engine.isOpen(transaction.id()));
         return transaction.id();
     }
