@@ -81,11 +81,13 @@ final class BranchSource implements MessageSource {
         private long renewedNanos;
         private int resumptions;
 
-        /** The first message without its payload, and its partition. Both are read only during an outage. */
+        /** The first message without its payload, its partition, and the keys of all messages. Read only during an outage. */
         private @Nullable StoredMessage first;
 
         private OptionalInt partition = OptionalInt.empty();
+        private List<String> keys = List.of();
         private boolean isProbe;
+        private boolean precedesProbe;
 
         Row(BranchId branch, String lane, int length, boolean isCommittedHere, long nowNanos) {
             this.branch = branch;
@@ -93,6 +95,10 @@ final class BranchSource implements MessageSource {
             this.weight = 2L * length + Window.OVERHEAD;
             this.isCommittedHere = isCommittedHere;
             this.renewedNanos = nowNanos;
+        }
+
+        boolean isExemptFromLimit() {
+            return isProbe || precedesProbe;
         }
 
         OutageLimit.Allowance allowance() {
@@ -226,7 +232,7 @@ final class BranchSource implements MessageSource {
         return waiting.size() < (outages.room(row.allowance()) > 0 ? WAITING_MAX : WAITING_MAX / 2);
     }
 
-    /** Admits the first waiting row of each partition, so that a key keeps its order. Looks as far ahead as a window reaches. */
+    /** Admits the first waiting row of each partition as a probe. Looks as far ahead as a window reaches. */
     private void probePartitions() throws Exception {
         Window<OutageLimit.Allowance> reach = new Window<>();
         List<Row> held = new ArrayList<>();
@@ -236,8 +242,7 @@ final class BranchSource implements MessageSource {
                 held.add(row);
             }
         }
-        readFirstMessages(
-                held.stream().filter(row -> row.first == null).limit(PAGE_SIZE).toList());
+        readKeys(held.stream().filter(row -> row.first == null).limit(PAGE_SIZE).toList());
         Set<String> unknown = new HashSet<>();
         for (Row row : held) {
             if (row.partition.isEmpty() && row.first != null && !unknown.contains(row.destination)) {
@@ -250,16 +255,34 @@ final class BranchSource implements MessageSource {
             }
             mayLoad |= row.isProbe;
         }
+        admitPredecessors(held);
+    }
+
+    /**
+     * Admits each row that shares a key with a later admitted row, so that a probe does not reorder that key. Skipping the probe instead
+     * would make a healthy partition wait for the backlog of a dead one.
+     */
+    private static void admitPredecessors(List<Row> held) {
+        Map<OutageLimit.Allowance, Set<String>> admittedKeys = new HashMap<>();
+        for (int i = held.size() - 1; i >= 0; i--) {
+            Row row = held.get(i);
+            Set<String> later = admittedKeys.computeIfAbsent(row.allowance(), unused -> new HashSet<>());
+            row.precedesProbe |= row.keys.stream().anyMatch(later::contains);
+            if (row.isExemptFromLimit()) {
+                later.addAll(row.keys);
+            }
+        }
     }
 
     /** A row without a readable message is admitted, because loading it disposes of it. */
-    private void readFirstMessages(List<Row> rows) throws Exception {
+    private void readKeys(List<Row> rows) throws Exception {
         Map<BranchId, OutboxTable.Entry> entries = table.find(branches(rows));
         for (Row row : rows) {
             OutboxTable.Entry entry = entries.get(row.branch);
             try {
                 List<StoredMessage> messages = entry == null ? List.of() : MessageLines.messages(entry.content());
                 row.first = messages.isEmpty() ? null : messages.get(0).withoutPayload();
+                row.keys = messages.stream().map(StoredMessage::sequence).toList();
                 row.isProbe = messages.isEmpty();
             } catch (IllegalStateException unreadable) {
                 row.isProbe = true;
@@ -272,7 +295,7 @@ final class BranchSource implements MessageSource {
         Map<OutageLimit.Allowance, Integer> room = new HashMap<>();
         for (Row row : waiting.values()) {
             if (window.room(row.destination) > 0
-                    && (room.computeIfAbsent(row.allowance(), outages::room) > 0 || row.isProbe)) {
+                    && (room.computeIfAbsent(row.allowance(), outages::room) > 0 || row.isExemptFromLimit())) {
                 room.merge(row.allowance(), -1, Integer::sum);
                 window.add(row.destination, row.weight);
                 page.add(row);
