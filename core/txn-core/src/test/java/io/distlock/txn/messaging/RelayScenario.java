@@ -11,14 +11,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +73,7 @@ final class RelayScenario {
     private static final class Key {
 
         private final int number;
-        private final List<Long> committed = new ArrayList<>();
-        private final Set<Long> arrived = new HashSet<>();
+        private final MessageSequence messages = new MessageSequence();
         private long lastArrived;
         private boolean isLocked;
 
@@ -164,12 +161,10 @@ final class RelayScenario {
         instances.forEach(instance -> instance.pausesInStep = false);
         delaysRequests = false;
         for (Key key : keys) {
-            assertThat(key.arrived).as("messages of key %d", key.number).containsAll(key.committed);
-            if (!key.committed.isEmpty()) {
-                assertThat(key.lastArrived)
-                        .as("key %d ends with", key.number)
-                        .isEqualTo(key.committed.get(key.committed.size() - 1));
-            }
+            assertThat(key.messages.missing())
+                    .as("lost messages of key %d", key.number)
+                    .isEmpty();
+            assertThat(key.lastArrived).as("key %d ends with", key.number).isEqualTo(key.messages.lastCommitted());
         }
     }
 
@@ -206,7 +201,7 @@ final class RelayScenario {
         later(4, () -> {
             key.isLocked = false;
             if (commits) {
-                key.committed.add(id);
+                key.messages.commit(id);
             }
             if (row.isHeld) { // another branch has released the lock before phase two reaches this one
                 later(10, complete);
@@ -225,14 +220,10 @@ final class RelayScenario {
         Key key = keys.get(Integer.parseInt(message.key().orElseThrow()));
         long id = Long.parseLong(message.id());
         simulation.trace("tick {}: message {} of key {} arrives from {}", tick, id, key.number, from);
-        assertThat(key.committed).as("committed messages").contains(id);
-        assertThat(key.committed.subList(0, key.committed.indexOf(id)))
-                .as("message %d overtakes", id)
-                .allMatch(key.arrived::contains);
+        assertThat(key.messages.arrive(id)).as("message %d overtakes", id).isEmpty();
         if (id < key.lastArrived && !table.containsKey(id)) {
             simulation.sometimes(LATE);
         }
-        key.arrived.add(id);
         key.lastArrived = id;
     }
 
