@@ -21,7 +21,6 @@ final class AutoCommittedSql implements ConnectionWork {
 
     private Origin origin = Origin.NONE;
     private boolean isCommitting;
-    private int writingMethods;
 
     /** Which code first obtained a connection outside a local transaction. Later code shares it without a trace. */
     private enum Origin {
@@ -39,15 +38,6 @@ final class AutoCommittedSql implements ConnectionWork {
         return hasBranches
                 || distributed.joined().stream()
                         .anyMatch(resource -> resource instanceof LocalTransactionBranch local && local.isBranch());
-    }
-
-    void writingMethodJoined() {
-        writingMethods++;
-    }
-
-    @Override
-    public int writeCount() {
-        return writingMethods;
     }
 
     @Override

@@ -41,9 +41,6 @@ final class LocalBranchCheck {
     }
 
     void methodBegun(TransactionStatus status) {
-        if (!status.isReadOnly() && distributed.work() instanceof AutoCommittedSql work) {
-            work.writingMethodJoined();
-        }
         if (status.hasSavepoint()) {
             branchesAtSavepoint.put(status, distributed.branchesWithWork());
         }

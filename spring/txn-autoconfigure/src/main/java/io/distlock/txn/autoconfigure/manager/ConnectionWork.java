@@ -46,7 +46,7 @@ public interface ConnectionWork extends JoinedResource {
         return false;
     }
 
-    /** Counts the statements that have written in a branch. A mode that does not read SQL counts the methods that may write. */
+    /** Counts the statements that have certainly written in a branch; zero in a mode that does not read SQL. */
     default int writeCount() {
         return 0;
     }

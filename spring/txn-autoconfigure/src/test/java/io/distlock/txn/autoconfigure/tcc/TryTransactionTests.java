@@ -16,6 +16,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -58,6 +60,22 @@ class TryTransactionTests {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"local.enabled=true", "services=orders", "xa.enabled=true"})
+    void intentTryThatOnlyReadsIsNotReported(String mode, CapturedOutput output) {
+        database.instance()
+                .withPropertyValues("distlock.txn." + mode, "distlock.diagnostics.reject=tcc.*")
+                .withUserConfiguration(Quotes.class, Orders.class)
+                .run(context -> context.getBean(Orders.class).place(jdbc -> {
+                    jdbc.update("INSERT INTO payment VALUES (1)");
+                    context.getBean(Quotes.class).request();
+                }));
+
+        assertThat(database.jdbc().queryForList("SELECT id FROM payment", Integer.class))
+                .containsExactly(1);
+        assertThat(output).doesNotContain(WARNING);
+    }
+
     @Test
     void tryThatIsMarkedAsRollbackOnlyReportsARollback() {
         runner.run(context -> assertThatExceptionOfType(LocalTransactionException.class)
@@ -84,6 +102,26 @@ class TryTransactionTests {
 
         @Cancel
         public void refund(boolean records) {}
+    }
+
+    @TccParticipant(name = "quotes", fence = Fence.INTENT)
+    static class Quotes {
+
+        private final JdbcTemplate jdbc;
+
+        Quotes(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @Try(compensating = true)
+        @Transactional
+        public void request() {
+            jdbc.execute("SELECT id FROM payment");
+            jdbc.execute("SELECT SIGN(id) FROM payment FOR UPDATE");
+        }
+
+        @Cancel
+        public void withdraw() {}
     }
 
     @TccParticipant("stock")
