@@ -46,9 +46,14 @@ public enum SqlEffect {
             st_within st_x st_y string_to_array to_days to_json to_jsonb to_tsquery to_tsvector ts_headline ts_rank unaccent unhex
             uuid uuid_to_bin websearch_to_tsquery week yearweek""");
 
-    /** Built-in functions whose side effects reach no table. */
-    private static final Set<String> OUTSIDE_TABLES =
-            words("nextval currval lastval set_config get_lock release_lock pg_advisory_xact_lock");
+    /**
+     * Further built-in functions that change no table. It must include those that distlock's own statements call in an application's
+     * transaction, because MySQL's catalog cannot rule out a stored function for a user without {@code EXECUTE}.
+     */
+    private static final Set<String> OUTSIDE_TABLES = words(
+            """
+            nextval currval lastval set_config get_lock release_lock pg_advisory_xact_lock
+            clock_timestamp current_setting dateadd space statement_timestamp utc_timestamp""");
 
     /** Words that make {@code share} a lock mode and not a column. */
     private static final Set<String> BEFORE_SHARE = words("for key in");
