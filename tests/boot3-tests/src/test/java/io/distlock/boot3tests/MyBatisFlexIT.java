@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.mybatisflex.core.FlexGlobalConfig;
 import com.mybatisflex.core.datasource.FlexDataSource;
 import com.mybatisflex.core.row.Db;
 import com.mybatisflex.spring.datasource.DataSourceAdvice;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,8 +80,10 @@ class MyBatisFlexIT {
     @Test
     void poolOfSpringBootJoins(CapturedOutput output) {
         start("spring.datasource.url=" + url("main"), "spring.main.lazy-initialization=true");
+        addArchive(url("archive"));
 
         assertTransactionsWork();
+        ledger.addAndArchive("alone");
         assertThat(output).doesNotContain("[distlock:joined.");
     }
 
@@ -112,17 +116,43 @@ class MyBatisFlexIT {
     }
 
     @Test
-    void poolThatIsAddedLaterIsReported(CapturedOutput output) {
+    void addedPoolOfAnotherDatabaseJoinsButIsNeverPrepared(CapturedOutput output) {
         start(entry("main"));
-        application.getBean(FlexDataSource.class).addDataSource("archive", DatabaseUrl.dataSource(url("archive")));
+        addArchive(url("archive"));
 
-        ledger.distributed(() -> {
-            ledger.add("early");
-            ledger.archive("late");
-        });
+        assertJoins("archive", "mapper", ledger::archive);
+        assertJoins("archive", "annotated", id -> ledger.local(() -> ledger.archive(id)));
+        ledger.distributed(() -> rollBack(ledger::local, () -> ledger.archive("inner undone")));
+        assertThat(rows("archive")).doesNotContain("inner undone");
+        assertThat(output).doesNotContain("[distlock:joined.");
 
-        assertThat(rows("archive")).containsExactly("late");
+        assertJoins("archive", "both", ledger::addAndArchive);
+        assertThat(rows("main")).containsExactly("both kept");
         assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+
+        caller.getBean(Ledger.class).distributed(() -> callAddAndArchive("called"));
+        assertThat(rows("archive")).contains("called");
+    }
+
+    @Test
+    void addedPoolIsRejectedOnlyIfRecoveryWouldMissItsBranch() {
+        database("main").execute("CREATE SCHEMA tenant CREATE TABLE entry (id VARCHAR(60))");
+        start(entry("main"), "distlock.diagnostics.reject=joined.*");
+        Ledger initiator = caller.getBean(Ledger.class);
+
+        addArchive(url("main") + "&currentSchema=tenant");
+        assertJoins("main", "both", ledger::addAndArchive);
+        rollBack(initiator::distributed, () -> callAddAndArchive("called undone"));
+        initiator.distributed(() -> callAddAndArchive("called kept"));
+
+        addArchive(url("archive"));
+        assertThatThrownBy(() -> ledger.distributed(() -> ledger.addAndArchive("rejected")))
+                .hasStackTraceContaining(JoinedProblem.UNKNOWN_POOL.tag());
+
+        assertThat(rows("archive")).isEmpty();
+        assertThat(rows("main"))
+                .containsExactlyInAnyOrder("both kept", "called kept")
+                .hasSameElementsAs(database("main").queryForList("SELECT id FROM tenant.entry", String.class));
     }
 
     @Test
@@ -158,7 +188,10 @@ class MyBatisFlexIT {
 
     @Test
     void exemptDataSourceCommitsWithItsCallbacks() {
-        start(entry("main"), "distlock.txn.xa.non-xa-data-sources=dataSource");
+        start(
+                entry("main"),
+                "distlock.diagnostics.reject=joined.unknown-pool",
+                "distlock.txn.xa.non-xa-data-sources=dataSource");
 
         rollBack(ledger::distributed, () -> ledger.add("independent"));
 
@@ -234,6 +267,18 @@ class MyBatisFlexIT {
         assertThat(rows("main")).contains("audit", "outer kept", "called kept").noneMatch(id -> id.endsWith("undone"));
         await().atMost(TestTimeout.LIMIT)
                 .untilAsserted(() -> assertThat(ledger.announced()).containsExactly("annotated kept", "called kept"));
+    }
+
+    private void addArchive(String url) {
+        FlexGlobalConfig.getConfig(application.getBean(SqlSessionFactory.class).getConfiguration())
+                .getDataSource()
+                .addDataSource("archive", DatabaseUrl.dataSource(url));
+    }
+
+    private static void callAddAndArchive(String id) {
+        caller.getBean(RestTemplateBuilder.class)
+                .build()
+                .postForLocation(ledgerHttp.url() + "/app/api/archive?id={id}", null, id);
     }
 
     private void assertJoins(String database, String name, Consumer<String> write) {

@@ -6,9 +6,12 @@ import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.conflict.TableConflicts;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import javax.transaction.xa.XAException;
@@ -25,13 +28,19 @@ public final class JoinedPool {
 
     private final XaParticipant participant;
     private final DataSource pool;
+    private final DatabaseWrites.Database database;
     private final Map<Connection, PlainSession> sessions = Collections.synchronizedMap(new IdentityHashMap<>());
 
     private volatile int defaultIsolation = Connection.TRANSACTION_NONE;
 
     public JoinedPool(XaParticipant participant, DataSource pool) {
+        this(participant, pool, participant.sessions());
+    }
+
+    private JoinedPool(XaParticipant participant, DataSource pool, DatabaseWrites.Database database) {
         this.participant = participant;
         this.pool = pool;
+        this.database = database;
     }
 
     /**
@@ -39,17 +48,33 @@ public final class JoinedPool {
      * for another database.
      */
     public static XaSource sessionsOf(Callable<Connection> connections) {
-        return () -> {
-            Connection connection = connections.call();
-            try {
-                connection.setAutoCommit(true);
-                Connection physical = DriverConnection.of(connection);
-                return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
-            } catch (SQLException | RuntimeException e) {
-                connection.close();
-                throw e;
-            }
-        };
+        return () -> openSession(connections.call());
+    }
+
+    private static Session openSession(Connection connection) throws SQLException {
+        try {
+            connection.setAutoCommit(true);
+            Connection physical = DriverConnection.of(connection);
+            return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /** Lets a pool that was added at run time use this participant. Queries both databases. Empty if the added one cannot join. */
+    public Optional<JoinedPool> shareWith(DataSource added) throws SQLException {
+        try (Session session = openSession(added.getConnection())) {
+            return Optional.of(
+                    new JoinedPool(participant, added, AddedDatabase.of(session.connection(), participant.sessions())));
+        } catch (SQLFeatureNotSupportedException unsupported) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether recovery would find a prepared branch of this pool. If not, none may be prepared. */
+    public boolean isRecoverable() {
+        return !(database instanceof AddedDatabase added) || added.isRecoverable();
     }
 
     public XaParticipant participant() {
@@ -58,12 +83,13 @@ public final class JoinedPool {
 
     /** Identifies the database in the checks for dependent calls. */
     public DatabaseWrites.Database database() {
-        return participant.sessions();
+        return database;
     }
 
     /** Creates the check for one call or transaction. */
     public TableConflicts newTableConflicts() {
-        return new TableConflicts(participant.sessions()::initialGrants, participant.sessions()::query);
+        return new TableConflicts(
+                isRecoverable() ? participant.sessions()::initialGrants : List::of, participant.sessions()::query);
     }
 
     /** Borrows a connection from the pool. */

@@ -1,6 +1,7 @@
 package io.distlock.boot3tests.flex;
 
 import com.mybatisflex.annotation.UseDataSource;
+import com.mybatisflex.core.datasource.DataSourceKey;
 import io.distlock.txn.DistributedTransaction;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,6 +55,12 @@ public class FlexApplication {
         @UseDataSource("archive")
         public void archive(String id) {
             entries.add(id);
+        }
+
+        @PostMapping("/archive")
+        public void addAndArchive(@RequestParam String id) {
+            entries.add(id);
+            DataSourceKey.use("archive", () -> entries.add(id));
         }
 
         @Transactional

@@ -586,13 +586,25 @@ final class JoinedBranch implements StatementObserver.Branch {
         @Override
         public int prepare(Xid xid) throws XAException {
             if (hasWork()) {
-                return super.prepare(xid);
+                return pool.isRecoverable() ? super.prepare(xid) : commitUnprepared(xid);
             }
             if (canCommit()) {
                 commit(xid, true); // an unrecognized write must not be lost
             } else {
                 rollback(xid);
             }
+            return XA_RDONLY;
+        }
+
+        /** A prepared branch that recovery cannot find would keep its locks forever after a crash. */
+        private int commitUnprepared(Xid xid) throws XAException {
+            try {
+                work.observers().forEach(StatementObserver::beforeUnpreparedCommit);
+            } catch (RuntimeException rejection) {
+                rollback(xid);
+                throw (XAException) new XAException(XAException.XA_RBROLLBACK).initCause(rejection);
+            }
+            commit(xid, true);
             return XA_RDONLY;
         }
     }

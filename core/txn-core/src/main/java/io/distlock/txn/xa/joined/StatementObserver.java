@@ -105,4 +105,7 @@ public interface StatementObserver {
 
     /** The distributed transaction is about to end. Later statements see its outcome. */
     default void ending() {}
+
+    /** A branch that cannot be prepared is about to commit before the decision. Can run on another thread, and may throw. */
+    default void beforeUnpreparedCommit() {}
 }

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -235,16 +234,10 @@ final class JoinedDataSources
                 dataSource, database, problems(), transaction -> transaction.getConnection(database));
     }
 
-    /** The pool has the bean's name, under which recovery finds its branches. One that is added later cannot join. */
+    /** The pool has the bean's name, under which recovery finds its branches. */
     private DataSource joinOnlyPoolOf(DataSource flex, String name) {
         MyBatisFlex.replaceTargets(flex, pool -> join(pool, name));
-        Supplier<DataSource> selected = MyBatisFlex.selectedTarget(flex);
-        return DataSourceProxies.create(flex, null, problems(), transaction -> {
-            if (!isKnown(selected.get())) {
-                UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_POOL);
-            }
-            return flex.getConnection();
-        });
+        return DataSourceProxies.create(flex, null, problems(), new FlexConnections(flex, this::isKnown));
     }
 
     private XaResources createResources() {

@@ -94,7 +94,12 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     Connection getConnection(JoinedDatabase database) throws SQLException {
-        JoinedPool pool = database.pool();
+        used.put(database.pool(), database);
+        return getConnection(database, database.pool());
+    }
+
+    /** @param pool that of the database, or one that shares its participant */
+    Connection getConnection(JoinedDatabase database, JoinedPool pool) throws SQLException {
         if (isJoining()) {
             JoinedWorkLimit limit = setup.limits().apply(database.front());
             SiblingGuard.check(thread, pool.participant(), limit.firstCalls(), work::lockWaits);
@@ -103,7 +108,6 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
             }
             permits.add(limit.enter(transaction.remaining()));
         }
-        used.put(pool, database);
         return work.getConnection(pool);
     }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -19,10 +20,13 @@ import org.springframework.util.ReflectionUtils;
  */
 final class MyBatisFlex {
 
+    private static final String DATA_SOURCE = "com.mybatisflex.core.datasource.FlexDataSource";
     private static final String CONTEXT = "com.mybatisflex.core.transaction.TransactionContext";
     private static final @Nullable Method GET_XID = ClassUtils.isPresent(CONTEXT, null)
             ? ClassUtils.getStaticMethod(ClassUtils.resolveClassName(CONTEXT, null), "getXID")
             : null;
+
+    private static final SpringObjenesis OBJENESIS = new SpringObjenesis();
 
     private MyBatisFlex() {}
 
@@ -31,8 +35,7 @@ final class MyBatisFlex {
     }
 
     static boolean isDataSource(DataSource dataSource) {
-        return !AopUtils.isAopProxy(dataSource)
-                && inherits(dataSource.getClass(), "com.mybatisflex.core.datasource.FlexDataSource");
+        return !AopUtils.isAopProxy(dataSource) && inherits(dataSource.getClass(), DATA_SOURCE);
     }
 
     /** Whether this thread is in a transaction of the library. Spring does not know those of {@code Db.tx}. */
@@ -63,9 +66,26 @@ final class MyBatisFlex {
 
     /** Supplies the target that is selected for the calling thread. */
     static Supplier<DataSource> selectedTarget(DataSource flex) {
-        Method selector = Objects.requireNonNull(ReflectionUtils.findMethod(flex.getClass(), "getDataSource"));
+        Method selector = selectorOf(flex);
         ReflectionUtils.makeAccessible(selector);
         return () -> (DataSource) Objects.requireNonNull(ReflectionUtils.invokeMethod(selector, flex));
+    }
+
+    /** Returns a copy that has only this target. It shares the connections of the library's transactions, which belong to the thread. */
+    static DataSource withTarget(DataSource flex, DataSource target) {
+        DataSource copy = OBJENESIS.newInstance(flex.getClass());
+        ReflectionUtils.shallowCopyFieldState(flex, copy);
+        new DirectFieldAccessor(copy).setPropertyValues(Map.of("defaultDataSource", target, "dataSourceMap", Map.of()));
+        return copy;
+    }
+
+    /** False for a subclass that selects targets itself, and could ignore {@link #withTarget}. */
+    static boolean hasStandardSelection(DataSource flex) {
+        return selectorOf(flex).getDeclaringClass().getName().equals(DATA_SOURCE);
+    }
+
+    private static Method selectorOf(DataSource flex) {
+        return Objects.requireNonNull(ReflectionUtils.findMethod(flex.getClass(), "getDataSource"));
     }
 
     private static boolean inherits(@Nullable Class<?> type, String name) {

@@ -92,6 +92,12 @@ final class UnjoinedPoolCheck implements LocalTransactionObserver {
         dataSources.replacedTargets().forEach(name -> problems.reportAtCommit(JoinedProblem.REPLACED_TARGET, name));
     }
 
+    @Override
+    public void beforeUnpreparedCommit() {
+        problems.application()
+                .report(JoinedProblem.UNKNOWN_POOL, work.transaction().options().name());
+    }
+
     /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */
     private void checkBoundPools() {
         TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
