@@ -12,9 +12,19 @@ import java.util.concurrent.TimeUnit;
  */
 public record ApplicationLoader(ClassLoader classLoader) {
 
-    /** This thread's context class loader, or distlock's own if that is a descendant. Call it when a component is created. */
+    /**
+     * This thread's context class loader, or distlock's own if that is a descendant. Call it when a component is created.
+     *
+     * <p>The loader of Spring Boot's embedded Tomcat is replaced with its parent, the application's. Tomcat stops before the beans are
+     * destroyed, and reports each thread that has its loader as a leak. It is kept if the application has enabled JNDI, whose lookups need it.
+     */
     public static ApplicationLoader current() {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
+        if (context != null
+                && context.getClass().getName().endsWith(".TomcatEmbeddedWebappClassLoader")
+                && !Boolean.getBoolean("catalina.useNaming")) {
+            context = context.getParent();
+        }
         ClassLoader own = ApplicationLoader.class.getClassLoader();
         ClassLoader ancestor = own;
         while (ancestor != null && !ancestor.equals(context)) {

@@ -78,6 +78,11 @@ public record PaxosRuntime(
     /** Chooses the class loader as {@code ApplicationLoader} does, on whose module this one does not depend. */
     private static ThreadFactory threads(String name) {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
+        if (context != null
+                && context.getClass().getName().endsWith(".TomcatEmbeddedWebappClassLoader")
+                && !Boolean.getBoolean("catalina.useNaming")) {
+            context = context.getParent();
+        }
         ClassLoader own = PaxosRuntime.class.getClassLoader();
         ClassLoader ancestor = own;
         while (ancestor != null && !ancestor.equals(context)) {
