@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -17,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the databases that have prepared branches. Each listing has its own thread, so that an unavailable database delays startup only
  * briefly. Only the startup thread calls it.
+ *
+ * <p>A login may need a bean, such as a lazy source of passwords, which Spring withholds until the startup thread continues. Startup does
+ * not wait for such a listing.
  */
 final class StartupListings {
 
@@ -26,17 +30,21 @@ final class StartupListings {
     private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final ThreadFactory threads = DaemonThreads.numbered("distlock-txn-startup-");
     private final Queue<TransactionParticipant> found = new ConcurrentLinkedQueue<>();
     private volatile Duration nextWait = LONG_WAIT;
+
+    /** The threads of earlier listings that startup has stopped waiting for. */
+    private Set<Thread> abandoned = Set.of();
 
     /** Lists in parallel, and stops waiting once the responses stop. */
     void listUnused(List<StartupRecovery.Pool> pools) throws InterruptedException {
         Semaphore responses = new Semaphore(0);
         pools.forEach(pool -> start(pool.participant(), pool.hasBranches(), responses));
         for (int missing = pools.size(); missing > 0; missing--) {
-            if (!responses.tryAcquire(nextWait.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (timesOut(responses, missing, nextWait)) {
                 log.info(
                         "Startup continues without the prepared branches of {} slow or unavailable databases", missing);
                 nextWait = SHORT_WAIT;
@@ -49,7 +57,7 @@ final class StartupListings {
     void listConnected(TransactionParticipant database, Callable<Boolean> hasBranches) throws InterruptedException {
         Semaphore response = new Semaphore(0);
         start(database, hasBranches, response);
-        var unused = response.tryAcquire(LONG_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = timesOut(response, 1, LONG_WAIT);
     }
 
     /** Returns the databases with branches that have responded since the last call, however late. */
@@ -59,6 +67,28 @@ final class StartupListings {
             taken.add(found.remove());
         }
         return taken;
+    }
+
+    /** Waits for one response. If all the missing listings wait for beans, they count as having responded. */
+    private boolean timesOut(Semaphore responses, int missing, Duration limit) throws InterruptedException {
+        Set<Thread> waiters = abandoned;
+        for (long polls = limit.dividedBy(POLL); polls > 0; polls--) {
+            if (responses.tryAcquire(POLL.toNanos(), TimeUnit.NANOSECONDS)) {
+                return false;
+            }
+            Set<Thread> previous = waiters; // seen twice, so that brief contention does not count
+            waiters = BeanWaiters.find();
+            if (waiters.stream()
+                            .filter(each -> previous.contains(each) && !abandoned.contains(each))
+                            .count()
+                    >= missing) {
+                abandoned = waiters;
+                responses.release(missing - 1);
+                return false;
+            }
+        }
+        abandoned = waiters;
+        return true;
     }
 
     private void start(TransactionParticipant database, Callable<Boolean> hasBranches, Semaphore responses) {
