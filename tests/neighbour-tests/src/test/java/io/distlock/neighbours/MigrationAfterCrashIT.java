@@ -11,6 +11,7 @@ import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngineCustomizer;
+import io.distlock.txn.autoconfigure.http.TargetAddresses;
 import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.spi.OnePhaseParticipant;
 import io.distlock.txn.spi.TransactionParticipant;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -85,6 +87,35 @@ class MigrationAfterCrashIT {
                 .withPropertyValues("spring.flyway.enabled=true")
                 .withBean(FlywayMigrationStrategy.class, () -> alter)
                 .run(context -> assertMigrated(context.getBean(JdbcTemplate.class)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shared", "service"})
+    void addressesThatNeedTheMigrationDoNotPrecedeTheRecovery(String scope) {
+        ApplicationContextRunner application = application()
+                .withPropertyValues(
+                        "distlock.txn.log.scope=" + scope,
+                        "distlock.txn.services=" + database,
+                        "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more");
+        crash(application, context -> context.getBean(JdbcTemplate.class).update("INSERT INTO purchase VALUES (1)"));
+        AtomicInteger attempts = new AtomicInteger();
+        FlywayMigrationStrategy alter = flyway -> {
+            attempts.incrementAndGet();
+            new JdbcTemplate(flyway.getConfiguration().getDataSource())
+                    .execute("ALTER TABLE purchase ADD COLUMN note INT");
+        };
+
+        application
+                .withPropertyValues("spring.flyway.enabled=true")
+                .withBean("first", Object.class, Object::new, definition -> definition.setDependsOn("dataSource"))
+                .withBean(FlywayMigrationStrategy.class, () -> alter)
+                .withBean(
+                        TargetAddresses.class,
+                        () -> (name, configured) -> configured,
+                        definition -> definition.setDependsOn("jdbcTemplate"))
+                .run(context -> assertMigrated(context.getBean(JdbcTemplate.class)));
+
+        assertThat(attempts).hasValue(1);
     }
 
     @Test

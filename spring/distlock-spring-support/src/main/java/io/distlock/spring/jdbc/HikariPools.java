@@ -91,6 +91,15 @@ final class HikariPools {
         }
     }
 
+    static void followMetrics(DataSource reserved) {
+        if (reserved instanceof FollowingPool pool
+                && pool.getMetricsTrackerFactory() == null
+                && pool.getMetricRegistry() == null) {
+            Optional.ofNullable(pool.original.getMetricsTrackerFactory()).ifPresent(pool::setMetricsTrackerFactory);
+            Optional.ofNullable(pool.original.getMetricRegistry()).ifPresent(pool::setMetricRegistry);
+        }
+    }
+
     static Duration lifetimeOf(DataSource reserved) {
         return Duration.ofMillis(((HikariDataSource) reserved).getMaxLifetime());
     }

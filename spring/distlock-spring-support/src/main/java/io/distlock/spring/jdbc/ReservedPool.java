@@ -80,6 +80,11 @@ public final class ReservedPool implements AutoCloseable {
         return this;
     }
 
+    /** Adopts the metrics that were bound to the application's pool after it was copied. */
+    public synchronized void followMetrics() {
+        HikariPools.followMetrics(dataSource);
+    }
+
     public DataSource dataSource() {
         return dataSource;
     }

@@ -29,7 +29,9 @@ import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
 /**
@@ -104,17 +106,34 @@ public final class StartupRecovery
     /** A bean that reaches the logs of other services. */
     public interface OtherLogs {
 
-        /** Also creates the beans that requests need, which another thread may be unable to do during startup. */
+        /** Returns a client whose requests wait for {@link #createBeans}. */
         ForeignLogs connect();
+
+        /** Whether only a request can reach the log with this ID. */
+        boolean isRemote(String log);
+
+        /** Creates the beans that requests need, which another thread may be unable to do during startup. They may run migrations. */
+        void createBeans();
     }
 
     record Running(Recovery recovery, Runnable close) {}
 
-    /** Registers a new pool. Does not block. */
+    /** Whether Spring exits or takes a checkpoint before the engines start, as in a training run, which often has no database. */
+    public static boolean stopsOnRefresh() {
+        return Stream.of(
+                        DefaultLifecycleProcessor.EXIT_PROPERTY_NAME,
+                        DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME)
+                .anyMatch(name -> DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
+                        SpringProperties.getProperty(name)));
+    }
+
+    /** Registers a new pool. A run that {@linkplain #stopsOnRefresh stops} checks it only on use, or for a migration. Does not block. */
     public void add(Pool pool) {
         if (!ended) {
             all.add(pool);
-            unchecked.add(pool);
+            if (!stopsOnRefresh()) {
+                unchecked.add(pool);
+            }
         }
     }
 
@@ -172,6 +191,9 @@ public final class StartupRecovery
                         pool.createBeans()))
                 .toList());
         recoverFound();
+        if (!running.isEmpty()) {
+            otherLogs().ifPresent(OtherLogs::createBeans);
+        }
         for (Thread watcher : watchers) {
             watcher.join();
         }
@@ -222,11 +244,12 @@ public final class StartupRecovery
         Set<BranchId> seen = branches(resources).collect(Collectors.toSet());
         Supplier<Stream<BranchId>> remaining = () -> branches(resources).filter(seen::contains);
         RunningEngine.waitWhile(() -> remaining.get().findAny().isPresent(), GRACE);
-        if (remaining.get().findAny().isEmpty()) {
+        List<BranchId> prepared = remaining.get().toList();
+        if (prepared.isEmpty()) {
             return;
         }
         log.info("Recovering prepared branches during startup");
-        Function<BranchId, Optional<String>> causes = startRecovery(resources);
+        Function<BranchId, Optional<String>> causes = startRecovery(resources, prepared);
         Thread watcher = DaemonThreads.numbered("distlock-txn-startup-watch-").newThread(() -> {
             RunningEngine.waitWhile(
                     () -> !ended && remaining.get().map(causes).anyMatch(Optional::isEmpty), RECOVERY_WAIT);
@@ -262,12 +285,21 @@ public final class StartupRecovery
     }
 
     /** Returns a lookup of the cause that keeps a branch prepared, with its remedy. */
-    private Function<BranchId, Optional<String>> startRecovery(List<TransactionParticipant> resources) {
+    private Function<BranchId, Optional<String>> startRecovery(
+            List<TransactionParticipant> resources, List<BranchId> prepared) {
         try {
             all.forEach(pool -> pool.createBeans().run());
-            Running started = beans.getBean(TransactionEngines.class).recoverEarly(resources, otherLogs());
+            Running started = beans.getBean(TransactionEngines.class)
+                    .recoverEarly(resources, otherLogs().map(OtherLogs::connect));
             running.add(started);
             recovering.addAll(resources);
+            // Only if needed, because a migration that these beans trigger cannot wait for recovery.
+            otherLogs()
+                    .filter(logs -> prepared.size() >= BRANCHES_MAX
+                            || prepared.stream()
+                                    .anyMatch(branch ->
+                                            logs.isRemote(branch.transaction().log())))
+                    .ifPresent(OtherLogs::createBeans);
             if (ended) { // a bean that it needed has started an engine
                 destroy();
             }
@@ -311,9 +343,9 @@ public final class StartupRecovery
         }
     }
 
-    private Optional<ForeignLogs> otherLogs() {
+    private Optional<OtherLogs> otherLogs() {
         return Stream.of(beans.getBeanNamesForType(OtherLogs.class, false, false))
                 .findFirst()
-                .map(name -> beans.getBean(name, OtherLogs.class).connect());
+                .map(name -> beans.getBean(name, OtherLogs.class));
     }
 }

@@ -85,9 +85,10 @@ public final class XaResources implements ParticipantSource {
      * Records that a resource is a pool of the application.
      *
      * @param disconnect closes the connections that the resource's source keeps; empty if it borrows them from the application's pool
+     * @param bindMetrics runs when an engine starts, because startup may have copied the pool before it had metrics
      */
-    public void addPool(String bean, DataSource pool, Supplier<Optional<Runnable>> disconnect) {
-        pools.put(bean, new Pool(pool, disconnect));
+    public void addPool(String bean, DataSource pool, Supplier<Optional<Runnable>> disconnect, Runnable bindMetrics) {
+        pools.put(bean, new Pool(pool, disconnect, bindMetrics));
     }
 
     /** Has the branches of a pool recovered before startup code can wait for them. */
@@ -103,7 +104,12 @@ public final class XaResources implements ParticipantSource {
             startup.connected(participant, () -> {
                 for (XaResourceBean resource : resources.values()) {
                     if (resource.participant().equals(participant)) {
-                        return hasBranches(resource.bean(), resource.source());
+                        boolean found = hasBranches(resource.bean(), resource.source());
+                        Pool pool = pools.get(resource.bean());
+                        if (pool != null && StartupRecovery.stopsOnRefresh()) { // an open socket fails a checkpoint
+                            pool.disconnect().get().ifPresent(Runnable::run);
+                        }
+                        return found;
                     }
                 }
                 return false;
@@ -131,6 +137,7 @@ public final class XaResources implements ParticipantSource {
     @Override
     public Collection<XaParticipant> participants() {
         List<XaResourceBean> all = beans();
+        pools.values().forEach(pool -> pool.bindMetrics().run());
         if (all.size() == 1) { // of several, any can be meant for a replica
             ReplicaRule.expectPrimary(all.get(0).participant());
         } else {
@@ -156,7 +163,7 @@ public final class XaResources implements ParticipantSource {
         }
     }
 
-    private record Pool(DataSource dataSource, Supplier<Optional<Runnable>> disconnect) {}
+    private record Pool(DataSource dataSource, Supplier<Optional<Runnable>> disconnect, Runnable bindMetrics) {}
 
     private String name(String bean) {
         String name = (prefix.isBlank() ? bean : prefix + ":" + bean).replaceAll("[^A-Za-z0-9._:-]", "-");

@@ -37,6 +37,9 @@ final class JoinedDatabase implements AutoCloseable {
 
     private volatile boolean hasOpenedSession;
 
+    /** The reserved pool once it is in use. Unlike the supplier, it never blocks. */
+    private volatile Optional<ReservedPool> used = Optional.empty();
+
     JoinedDatabase(String name, DataSource target, XaResources resources, XaProperties properties) {
         this.name = name;
         this.target = target;
@@ -46,7 +49,11 @@ final class JoinedDatabase implements AutoCloseable {
                 SingletonSupplier.of(() -> ReservedPool.like(target, SESSIONS, properties.sessions(), SESSION_TIMEOUT)
                         .map(sessions -> sessions.withHousekeeper(resources.housekeeper())));
         this.pool = new JoinedPool(resources.register(name, new Sessions(), false), target);
-        resources.addPool(name, target, () -> reserved.obtain().map(sessions -> sessions::disconnect));
+        resources.addPool(
+                name,
+                target,
+                () -> reserved.obtain().map(sessions -> sessions::disconnect),
+                () -> used.ifPresent(ReservedPool::followMetrics));
         resources.recoverAtStartup(new StartupRecovery.Pool(name, pool.participant(), this::hasBranches, () -> {}));
     }
 
@@ -112,7 +119,8 @@ final class JoinedDatabase implements AutoCloseable {
     /** Phase two must not wait for a pool that is exhausted by the calls which it would unblock. */
     private Connection openSession() throws SQLException {
         hasOpenedSession = true;
-        return reserved.obtain().map(ReservedPool::dataSource).orElse(target).getConnection();
+        used = reserved.obtain();
+        return used.map(ReservedPool::dataSource).orElse(target).getConnection();
     }
 
     private final class Sessions implements RenewableSource {

@@ -99,7 +99,7 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         XaSource source = new Sessions(XaSource.of(new PoolCredentialsXaDataSource(database, pool)), pool);
         participant.set(
                 resources.register(name, source, database.getClass().getName().startsWith(RELEASING_DRIVER)));
-        resources.addPool(name, pool, () -> Optional.of(() -> {}));
+        resources.addPool(name, pool, () -> Optional.of(() -> {}), () -> {});
         resources.recoverAtStartup(new StartupRecovery.Pool(
                 name, participant(), () -> resources.hasBranches(name, source), transactions::get));
         if (pool.getPoolName() == null) {

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
@@ -69,6 +70,9 @@ final class ServiceLogs
 
     private final RemoteCalls calls;
     private final ServiceLogClient client;
+    private final ServiceLogClient startupClient;
+    private final CompletableFuture<Void> beansCreated = new CompletableFuture<>();
+    private final @Nullable String localOwner;
     private final ThreadFactory threadFactory = DaemonThreads.numbered("distlock-txn-service-log-");
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threadFactory);
 
@@ -88,6 +92,9 @@ final class ServiceLogs
                     String.valueOf(e.getMessage()), "Change distlock.txn.http.service of one of them.");
         }
 
+        this.startupClient = new ServiceLogClient(
+                services.runtimes(), (service, request) -> beansCreated.thenCompose(done -> send(service, request)));
+        this.localOwner = scope == LogScope.SERVICE ? self : null;
         if (scope == LogScope.SERVICE) {
             services.runtimes().keySet().forEach(service -> reachability.put(service, NOT_CHECKED));
             reachability.keySet().removeIf(self::equalsIgnoreCase);
@@ -100,15 +107,31 @@ final class ServiceLogs
 
     @Override
     public ForeignLogs connect() {
+        return startupClient;
+    }
+
+    @Override
+    public boolean isRemote(String id) {
+        return client.owner(id)
+                .filter(owner -> !owner.equalsIgnoreCase(localOwner))
+                .isPresent();
+    }
+
+    @Override
+    public void createBeans() {
         ApplicationContext beans = Objects.requireNonNull(context);
-        for (String type : USED_BY_REQUESTS) {
-            if (ClassUtils.isPresent(type, beans.getClassLoader())) {
-                // Skips a bean that depends on one in creation.
-                var unused =
-                        beans.getBeansOfType(ClassUtils.resolveClassName(type, beans.getClassLoader()), false, false);
+        try {
+            for (String type : USED_BY_REQUESTS) {
+                if (ClassUtils.isPresent(type, beans.getClassLoader())) {
+                    // Skips a bean that depends on one in creation.
+                    var unused = beans.getBeansOfType(
+                            ClassUtils.resolveClassName(type, beans.getClassLoader()), false, false);
+                }
             }
+        } catch (BeansException e) {
+            log.debug("Cannot create a bean for log requests; the first request will report it", e);
         }
-        return client;
+        beansCreated.complete(null);
     }
 
     @Override
