@@ -5,14 +5,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Bounded polling for a state that a server reaches on its own. */
-final class Await {
+public final class Await {
 
     private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
 
     private Await() {}
 
     /** Waits until {@code condition} holds; a condition that throws {@link DevServerException} does not hold yet. */
-    static void until(String goal, Duration limit, BooleanSupplier condition) {
+    public static void until(String goal, Duration limit, BooleanSupplier condition) {
         long deadline = System.nanoTime() + limit.toNanos();
         DevServerException last = null;
         while (true) {

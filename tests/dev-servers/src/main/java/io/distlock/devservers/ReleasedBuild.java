@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,6 +33,40 @@ public final class ReleasedBuild {
         return moduleOf(type).isPresent();
     }
 
+    /**
+     * Replaces the published modules on a command's class path with those of a release, and drops the ones that the release lacks. Test
+     * modules and third-party libraries stay.
+     *
+     * @param build the root directory of the compiled release
+     */
+    public static JavaCommand withModulesOf(Path build, JavaCommand command) {
+        List<String> released = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (String entry : command.classPath().split(File.pathSeparator, -1)) {
+            publishedModuleAt(Path.of(entry))
+                    .ifPresentOrElse(
+                            name -> module(build, folder -> folder.endsWith(name))
+                                    .map(folder -> folder.resolve("target/classes"))
+                                    .filter(Files::exists)
+                                    .ifPresent(classes -> released.add(classes.toString())),
+                            () -> others.add(entry));
+        }
+        if (released.isEmpty()) {
+            throw new DevServerException(build + " has no compiled module that replaces one on the class path");
+        }
+        released.addAll(others);
+        return command.withClassPath(String.join(File.pathSeparator, released));
+    }
+
+    /** The name of the module outside {@code tests} whose {@code target} directory contains this class path entry. */
+    private static Optional<Path> publishedModuleAt(Path entry) {
+        return Optional.ofNullable(entry.getParent())
+                .filter(folder -> folder.endsWith("target"))
+                .map(Path::getParent)
+                .filter(module -> !module.endsWith("tests/" + module.getFileName()))
+                .map(Path::getFileName);
+    }
+
     /** Searched for, because classes and modules move between versions. */
     private static Optional<Path> moduleOf(Class<?> type) {
         String file = type.getName().replace('.', '/') + ".class";
@@ -39,7 +75,11 @@ public final class ReleasedBuild {
     }
 
     private static Optional<Path> module(Predicate<Path> wanted) {
-        try (Stream<Path> folders = Files.walk(Path.of(System.getProperty("released.build")), 2)) {
+        return module(Path.of(System.getProperty("released.build")), wanted);
+    }
+
+    private static Optional<Path> module(Path build, Predicate<Path> wanted) {
+        try (Stream<Path> folders = Files.walk(build, 2)) {
             return folders.filter(wanted).findFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -54,8 +54,12 @@ public final class WorkerProcess implements AutoCloseable {
 
     /** As {@link #start} without waiting for the worker, so that several start side by side. */
     public static WorkerProcess launch(String name, Class<?> main, List<String> jvmOptions, String... arguments) {
-        JavaCommand java =
-                ReleasedBuild.java(name, main).withOptions("-Xmx160m").withOptions(jvmOptions);
+        return launch(
+                name, ReleasedBuild.java(name, main).withOptions("-Xmx160m").withOptions(jvmOptions), arguments);
+    }
+
+    /** Starts a worker with the given command, without waiting until it is ready. */
+    public static WorkerProcess launch(String name, JavaCommand java, String... arguments) {
         try {
             Files.createDirectories(LOGS);
             return new WorkerProcess(
@@ -114,6 +118,11 @@ public final class WorkerProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return before;
+    }
+
+    /** Requests a graceful shutdown with SIGTERM, without waiting for it. */
+    public void terminate() {
+        signal("TERM");
     }
 
     /** Stops the process with SIGSTOP; returns the time just before. */
