@@ -2,6 +2,7 @@ package io.distlock.benchmarks;
 
 import io.distlock.benchmarks.lock.LockSelection;
 import io.distlock.benchmarks.measure.Comparison;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +24,24 @@ import org.springframework.boot.convert.DurationStyle;
  *   <li>{@code --databases=postgresql,mysql}: servers for {@code database} and {@code overload}; by default MySQL runs if {@code -Dmysql.home} is set
  *   <li>{@code --duration=10m}: length of {@code soak}
  *   <li>{@code --drain=1000000}: the largest backlog of {@code messages}
+ *   <li>{@code --release=directory}: a compiled release, on whose classes the services of {@code faults} run
+ *   <li>{@code --interval=200ms}: time between the orders of {@code faults}
  * </ul>
  */
 final class Arguments {
 
     private static final Set<String> FLAGS = Set.of("--uncontended", "--peers");
-    private static final Set<String> OPTIONS =
-            Set.of("--rounds", "--seconds", "--warm-up", "--only", "--latency", "--databases", "--duration", "--drain");
+    private static final Set<String> OPTIONS = Set.of(
+            "--rounds",
+            "--seconds",
+            "--warm-up",
+            "--only",
+            "--latency",
+            "--databases",
+            "--duration",
+            "--drain",
+            "--release",
+            "--interval");
 
     private final List<String> names = new ArrayList<>();
     private final Map<String, String> options = new TreeMap<>();
@@ -87,6 +99,14 @@ final class Arguments {
 
     int drainedMessages() {
         return value("--drain").map(Integer::parseInt).orElse(1_000_000);
+    }
+
+    Duration orderInterval() {
+        return duration("--interval").orElse(Duration.ofMillis(200));
+    }
+
+    Optional<Path> release() {
+        return value("--release").map(Path::of);
     }
 
     private Optional<Duration> duration(String option) {

@@ -1,5 +1,6 @@
 package io.distlock.benchmarks;
 
+import io.distlock.benchmarks.faults.Faults;
 import io.distlock.benchmarks.lock.DatabaseLocks;
 import io.distlock.benchmarks.lock.QuorumLocks;
 import io.distlock.benchmarks.lock.RedisLocks;
@@ -77,6 +78,7 @@ public final class Benchmarks {
         subjects.put("annotations", new AnnotationCosts());
         subjects.put("orders", new Orders());
         subjects.put("overload", new Overload(arguments.databases()));
+        subjects.put("faults", new Faults(arguments.release(), arguments.orderInterval()));
         subjects.put("messages", new Messages(arguments.drainedMessages()));
         subjects.put("rocketmq", new RocketMessages());
         subjects.put("process", new ProcessCosts());

@@ -50,6 +50,11 @@ public final class Applications {
                         "distlock.initialize-schema=always");
     }
 
+    /** As {@link #of}, with Spring Boot's Redis client. The caller must configure its address. */
+    public static SpringApplicationBuilder withRedis(Class<?> configuration) {
+        return excluding(configuration, MODULITH);
+    }
+
     /** As {@link #of}, without any auto-configuration of distlock. */
     public static SpringApplicationBuilder withoutDistlock(Class<?> configuration) {
         return without(configuration, MODULITH, "io.distlock.");
