@@ -100,7 +100,10 @@ final class RemoteHistory {
         told.put(transaction, outcome);
     }
 
-    /** Returns the listed branches that are still prepared, except where an instance can mistake another server for their database. */
+    /**
+     * Returns the listed branches that are still prepared. Leaves out those that an instance can miss without noticing: their database has
+     * moved, or their number does not name it, as in a third-level call.
+     */
     List<BranchId> awaitingCommit(TransactionId transaction, List<SimulatedParticipant> databases) {
         DecisionRecord commit = log.everCommitted(transaction).orElseThrow();
         return databases.stream()
@@ -108,6 +111,7 @@ final class RemoteHistory {
                 .flatMap(database -> database.branches.entrySet().stream())
                 .filter(branch -> branch.getValue() == BranchStatus.PREPARED)
                 .map(Map.Entry::getKey)
+                .filter(branch -> WITH_STORES.matcher(branch.branch()).find())
                 .filter(branch -> branch.transaction().equals(transaction) && lists(commit, branch))
                 .toList();
     }
