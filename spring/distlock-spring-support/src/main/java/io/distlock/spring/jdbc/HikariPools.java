@@ -91,8 +91,10 @@ final class HikariPools {
         }
     }
 
+    /** Skips a copy that was made before its original had a name, because all such copies would register the same meters. */
     static void followMetrics(DataSource reserved) {
         if (reserved instanceof FollowingPool pool
+                && pool.getPoolName().startsWith(pool.original.getPoolName() + "-")
                 && pool.getMetricsTrackerFactory() == null
                 && pool.getMetricRegistry() == null) {
             Optional.ofNullable(pool.original.getMetricsTrackerFactory()).ifPresent(pool::setMetricsTrackerFactory);

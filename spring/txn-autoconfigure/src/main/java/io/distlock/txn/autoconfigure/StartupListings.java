@@ -2,6 +2,9 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.txn.spi.TransactionParticipant;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +15,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 
 /**
  * Finds the databases that have prepared branches. Each listing has its own thread, so that an unavailable database delays startup only
@@ -32,12 +39,15 @@ final class StartupListings {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(100);
 
+    /** A listing's own thread, and those of the pools that it uses. */
+    private static final Pattern LOGIN_THREADS = Pattern.compile("distlock-(txn-startup|txn-sessions|default-route)");
+
     private final ThreadFactory threads = DaemonThreads.numbered("distlock-txn-startup-");
     private final Queue<TransactionParticipant> found = new ConcurrentLinkedQueue<>();
     private volatile Duration nextWait = LONG_WAIT;
 
     /** The threads of earlier listings that startup has stopped waiting for. */
-    private Set<Thread> abandoned = Set.of();
+    private Set<Long> abandoned = Set.of();
 
     /** Lists in parallel, and stops waiting once the responses stop. */
     void listUnused(List<StartupRecovery.Pool> pools) throws InterruptedException {
@@ -69,26 +79,35 @@ final class StartupListings {
         return taken;
     }
 
-    /** Waits for one response. If all the missing listings wait for beans, they count as having responded. */
+    /** Waits for one response. If this thread blocks all the missing listings, they count as having responded. */
     private boolean timesOut(Semaphore responses, int missing, Duration limit) throws InterruptedException {
-        Set<Thread> waiters = abandoned;
         for (long polls = limit.dividedBy(POLL); polls > 0; polls--) {
             if (responses.tryAcquire(POLL.toNanos(), TimeUnit.NANOSECONDS)) {
                 return false;
             }
-            Set<Thread> previous = waiters; // seen twice, so that brief contention does not count
-            waiters = BeanWaiters.find();
-            if (waiters.stream()
-                            .filter(each -> previous.contains(each) && !abandoned.contains(each))
-                            .count()
-                    >= missing) {
-                abandoned = waiters;
+            Set<Long> blocked = loginsBlockedByThisThread();
+            if (blocked.stream().filter(each -> !abandoned.contains(each)).count() >= missing) {
+                abandoned = blocked;
                 responses.release(missing - 1);
                 return false;
             }
         }
-        abandoned = waiters;
+        abandoned = loginsBlockedByThisThread();
         return true;
+    }
+
+    /** Returns thread IDs. Asks the JVM, because Spring does not reveal the owner of its singleton lock. */
+    private static Set<Long> loginsBlockedByThisThread() {
+        if (!ClassUtils.isPresent("java.lang.management.ManagementFactory", null)) {
+            return Set.of();
+        }
+        long self = Thread.currentThread().getId();
+        ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
+        return Stream.of(jvm.getThreadInfo(jvm.getAllThreadIds()))
+                .filter(thread -> thread != null && thread.getLockOwnerId() == self)
+                .filter(thread -> LOGIN_THREADS.matcher(thread.getThreadName()).find())
+                .map(ThreadInfo::getThreadId)
+                .collect(Collectors.toSet());
     }
 
     private void start(TransactionParticipant database, Callable<Boolean> hasBranches, Semaphore responses) {

@@ -106,7 +106,7 @@ public final class StartupRecovery
     /** A bean that reaches the logs of other services. */
     public interface OtherLogs {
 
-        /** Returns a client whose requests wait for {@link #createBeans}. */
+        /** Returns the client without creating any bean. */
         ForeignLogs connect();
 
         /** Whether only a request can reach the log with this ID. */
@@ -289,10 +289,6 @@ public final class StartupRecovery
             List<TransactionParticipant> resources, List<BranchId> prepared) {
         try {
             all.forEach(pool -> pool.createBeans().run());
-            Running started = beans.getBean(TransactionEngines.class)
-                    .recoverEarly(resources, otherLogs().map(OtherLogs::connect));
-            running.add(started);
-            recovering.addAll(resources);
             // Only if needed, because a migration that these beans trigger cannot wait for recovery.
             otherLogs()
                     .filter(logs -> prepared.size() >= BRANCHES_MAX
@@ -300,6 +296,10 @@ public final class StartupRecovery
                                     .anyMatch(branch ->
                                             logs.isRemote(branch.transaction().log())))
                     .ifPresent(OtherLogs::createBeans);
+            Running started = beans.getBean(TransactionEngines.class)
+                    .recoverEarly(resources, otherLogs().map(OtherLogs::connect));
+            running.add(started);
+            recovering.addAll(resources);
             if (ended) { // a bean that it needed has started an engine
                 destroy();
             }

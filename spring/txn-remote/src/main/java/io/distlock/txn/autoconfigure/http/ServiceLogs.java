@@ -70,8 +70,6 @@ final class ServiceLogs
 
     private final RemoteCalls calls;
     private final ServiceLogClient client;
-    private final ServiceLogClient startupClient;
-    private final CompletableFuture<Void> beansCreated = new CompletableFuture<>();
     private final @Nullable String localOwner;
     private final ThreadFactory threadFactory = DaemonThreads.numbered("distlock-txn-service-log-");
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threadFactory);
@@ -92,8 +90,6 @@ final class ServiceLogs
                     String.valueOf(e.getMessage()), "Change distlock.txn.http.service of one of them.");
         }
 
-        this.startupClient = new ServiceLogClient(
-                services.runtimes(), (service, request) -> beansCreated.thenCompose(done -> send(service, request)));
         this.localOwner = scope == LogScope.SERVICE ? self : null;
         if (scope == LogScope.SERVICE) {
             services.runtimes().keySet().forEach(service -> reachability.put(service, NOT_CHECKED));
@@ -107,7 +103,7 @@ final class ServiceLogs
 
     @Override
     public ForeignLogs connect() {
-        return startupClient;
+        return client;
     }
 
     @Override
@@ -131,7 +127,6 @@ final class ServiceLogs
         } catch (BeansException e) {
             log.debug("Cannot create a bean for log requests; the first request will report it", e);
         }
-        beansCreated.complete(null);
     }
 
     @Override
