@@ -22,6 +22,7 @@
     <module>kotlin-tests</module>
     <module>microservice-tests</module>
     <module>adoption-tests</module>
+    <module>behavior-tests</module>
     <module>message-tests</module>
     <module>documentation</module>
   </modules>

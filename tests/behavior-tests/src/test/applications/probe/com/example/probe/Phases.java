@@ -1,0 +1,36 @@
+package com.example.probe;
+
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListener;
+
+/** Reports the progress of startup. As the first lifecycle bean, it starts where a training run exits. */
+class Phases implements SmartLifecycle {
+
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void start() {
+        Events.add("refreshed", "");
+    }
+
+    /** This event follows all listeners of ApplicationReadyEvent. */
+    @EventListener
+    void ready(AvailabilityChangeEvent<ReadinessState> event) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            Events.add("ready", "");
+        }
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isRunning() {
+        return false;
+    }
+}

@@ -1,0 +1,19 @@
+package io.distlock.behavior;
+
+/**
+ * A line that an application's probe wrote.
+ *
+ * @param thread its name, or {@code request} while it serves a request that the script caused
+ * @param participantMethod the outermost method of the participant SPI on the stack, or empty
+ */
+record Event(String kind, String thread, String participantMethod, String text) {
+
+    static Event parse(String line) {
+        String[] fields = line.split("\t", 4);
+        return new Event(fields[0], fields[1], fields[2], fields[3]);
+    }
+
+    boolean is(String wanted) {
+        return kind.equals(wanted);
+    }
+}

@@ -1,0 +1,46 @@
+package io.distlock.behavior;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class NormalizerTests {
+
+    @Test
+    void identifiersAddressesAndTimesAreReplaced() {
+        assertThat(
+                        Normalizer.text(
+                                "127.0.0.1:8080/00000000000000a1-00000000000000b2-1f/2.0471193 at 2026-11-01T10:00:00.5Z took 12 ms"))
+                .isEqualTo("<address>/<transaction>/<branch> at <time> took <duration>");
+    }
+
+    @Test
+    void resultsAreKept() {
+        String result = "409 {id=401, amount=5.25, state=CONFIRMED} count 12";
+
+        assertThat(Normalizer.text(result)).isEqualTo(result);
+    }
+
+    @Test
+    void statementLosesOnlyItsValues() {
+        assertThat(Normalizer.statement("UPDATE t1 SET a = 'it''s', b = $1, c = 0x1f WHERE d = -7 AND e = 'x'"))
+                .isEqualTo("UPDATE t1 SET a = ?, b = ?, c = ? WHERE d = ? AND e = ?");
+    }
+
+    @Test
+    void shapeHasNamesAndTypesButNoValues() {
+        assertThat(Normalizer.shape("{\"locks\": [{\"age\": 1}, {\"age\": 2}, {\"age\": \"3s\"}]}"))
+                .containsExactly(
+                        "$ OBJECT",
+                        "$.locks ARRAY",
+                        "$.locks[] OBJECT",
+                        "$.locks[].age NUMBER",
+                        "$.locks[].age STRING");
+    }
+
+    @Test
+    void problemIsFoundByItsTag() {
+        assertThat(Normalizer.problems("WARN any: Text [distlock:feature.some-problem]"))
+                .containsExactly("feature.some-problem");
+    }
+}
