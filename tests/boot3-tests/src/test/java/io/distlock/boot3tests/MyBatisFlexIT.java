@@ -116,7 +116,7 @@ class MyBatisFlexIT {
     }
 
     @Test
-    void addedPoolOfAnotherDatabaseJoinsButIsNeverPrepared(CapturedOutput output) {
+    void addedPoolJoinsInTheInitiator(CapturedOutput output) {
         start(entry("main"));
         addArchive(url("archive"));
 
@@ -129,30 +129,32 @@ class MyBatisFlexIT {
         assertJoins("archive", "both", ledger::addAndArchive);
         assertThat(rows("main")).containsExactly("both kept");
         assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
-
-        caller.getBean(Ledger.class).distributed(() -> callAddAndArchive("called"));
-        assertThat(rows("archive")).contains("called");
     }
 
     @Test
-    void addedPoolIsRejectedOnlyIfRecoveryWouldMissItsBranch() {
-        database("main").execute("CREATE SCHEMA tenant CREATE TABLE entry (id VARCHAR(60))");
-        start(entry("main"), "distlock.diagnostics.reject=joined.*");
-        Ledger initiator = caller.getBean(Ledger.class);
-
-        addArchive(url("main") + "&currentSchema=tenant");
-        assertJoins("main", "both", ledger::addAndArchive);
-        rollBack(initiator::distributed, () -> callAddAndArchive("called undone"));
-        initiator.distributed(() -> callAddAndArchive("called kept"));
-
+    void addedPoolOfACalledServiceIsReportedAndReceivesOnlyItsOwnWrite(CapturedOutput output) {
+        start(entry("main"));
         addArchive(url("archive"));
+
+        caller.getBean(Ledger.class).distributed(() -> caller.getBean(RestTemplateBuilder.class)
+                .build()
+                .postForLocation(ledgerHttp.url() + "/app/api/archive?id=called", null));
+
+        assertThat(rows("archive")).containsExactly("called");
+        assertThat(rows("main")).containsExactly("called");
+        assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+    }
+
+    @Test
+    void addedPoolCanBeRejectedBeforeItCommitsAheadOfOtherBranches() {
+        start(entry("main"), "distlock.diagnostics.reject=joined.*");
+        addArchive(url("archive"));
+
         assertThatThrownBy(() -> ledger.distributed(() -> ledger.addAndArchive("rejected")))
                 .hasStackTraceContaining(JoinedProblem.UNKNOWN_POOL.tag());
 
         assertThat(rows("archive")).isEmpty();
-        assertThat(rows("main"))
-                .containsExactlyInAnyOrder("both kept", "called kept")
-                .hasSameElementsAs(database("main").queryForList("SELECT id FROM tenant.entry", String.class));
+        assertThat(rows("main")).isEmpty();
     }
 
     @Test
@@ -273,12 +275,6 @@ class MyBatisFlexIT {
         FlexGlobalConfig.getConfig(application.getBean(SqlSessionFactory.class).getConfiguration())
                 .getDataSource()
                 .addDataSource("archive", DatabaseUrl.dataSource(url));
-    }
-
-    private static void callAddAndArchive(String id) {
-        caller.getBean(RestTemplateBuilder.class)
-                .build()
-                .postForLocation(ledgerHttp.url() + "/app/api/archive?id={id}", null, id);
     }
 
     private void assertJoins(String database, String name, Consumer<String> write) {

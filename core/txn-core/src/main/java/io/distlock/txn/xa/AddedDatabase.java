@@ -1,52 +1,44 @@
 package io.distlock.txn.xa;
 
 import io.distlock.jdbc.DatabaseProduct;
+import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.conflict.DatabaseWrites;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * The database of a pool that was added at run time, and uses the participant of another pool.
- *
- * @param isRecoverable whether the sessions of that participant can list and complete its prepared branches
- */
-record AddedDatabase(String name, String location, boolean isRecoverable) implements DatabaseWrites.Database {
+/** The database of a pool that was added at run time. Recovery does not know it, so none of its branches may be prepared. */
+record AddedDatabase(String name, String location) implements DatabaseWrites.Database {
 
-    /** Throws {@link SQLFeatureNotSupportedException} if the server cannot begin a branch. */
-    static AddedDatabase of(Connection added, XaSessions sessions) throws SQLException {
-        if (DatabaseProduct.MYSQL.isBehind(added)) {
-            requireXa(added);
+    /** Empty if the server cannot run a branch. Other products use the protocols of MySQL and PostgreSQL without these statements. */
+    static Optional<AddedDatabase> of(String name, Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            PlainSession session = PlainSession.of(DriverConnection.of(connection));
+            connection.setAutoCommit(true);
+            if (session.isPostgres()) {
+                statement.execute("SELECT txid_current_if_assigned()");
+            } else if (DatabaseProduct.MYSQL.isBehind(connection)) {
+                runEmptyBranch(statement);
+            }
+            return Optional.of(new AddedDatabase(name, DatabaseInstanceId.of(connection)));
+        } catch (SQLException e) {
+            if (connection.isClosed()) {
+                throw e;
+            }
+            return Optional.empty();
         }
-        Optional<String> scope = scopeOf(added);
-        AtomicBoolean isRecoverable = new AtomicBoolean();
-        sessions.query(session -> isRecoverable.set(scope.isPresent() && scope.equals(scopeOf(session))));
-        return new AddedDatabase(sessions.name(), DatabaseInstanceId.of(added), isRecoverable.get());
     }
 
-    /** MySQL completes a branch from any database of its server, and PostgreSQL only from the branch's own. */
-    private static Optional<String> scopeOf(Connection connection) throws SQLException {
-        String database = DatabaseProduct.MYSQL.isBehind(connection) ? "" : connection.getCatalog();
-        String user = connection.getMetaData().getUserName();
-        return DatabaseInstanceId.serverOf(connection).map(server -> server + "/" + database + "/" + user);
-    }
-
-    /** Other products use MySQL's protocol without supporting XA. */
-    private static void requireXa(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet session = statement.executeQuery("SELECT CONNECTION_ID()")) {
+    private static void runEmptyBranch(Statement statement) throws SQLException {
+        try (ResultSet session = statement.executeQuery("SELECT CONNECTION_ID()")) {
             session.next();
             String xid = "distlock-probe-" + session.getLong(1);
             for (String command : List.of("START", "END", "ROLLBACK")) {
                 statement.execute("XA %s '%s'".formatted(command, xid));
             }
-        } catch (SQLException e) {
-            throw connection.isClosed() ? e : new SQLFeatureNotSupportedException(e);
         }
     }
 }

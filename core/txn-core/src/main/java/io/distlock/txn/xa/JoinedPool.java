@@ -6,7 +6,6 @@ import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.conflict.TableConflicts;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -48,33 +47,30 @@ public final class JoinedPool {
      * for another database.
      */
     public static XaSource sessionsOf(Callable<Connection> connections) {
-        return () -> openSession(connections.call());
+        return () -> {
+            Connection connection = connections.call();
+            try {
+                connection.setAutoCommit(true);
+                Connection physical = DriverConnection.of(connection);
+                return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
+            } catch (SQLException | RuntimeException e) {
+                connection.close();
+                throw e;
+            }
+        };
     }
 
-    private static Session openSession(Connection connection) throws SQLException {
-        try {
-            connection.setAutoCommit(true);
-            Connection physical = DriverConnection.of(connection);
-            return new Session(connection, PlainSession.of(physical), physical.getNetworkTimeout());
-        } catch (SQLException | RuntimeException e) {
-            connection.close();
-            throw e;
-        }
-    }
-
-    /** Lets a pool that was added at run time use this participant. Queries both databases. Empty if the added one cannot join. */
+    /** Lets a pool that was added at run time use this participant. Queries its database, and is empty if that cannot join. */
     public Optional<JoinedPool> shareWith(DataSource added) throws SQLException {
-        try (Session session = openSession(added.getConnection())) {
-            return Optional.of(
-                    new JoinedPool(participant, added, AddedDatabase.of(session.connection(), participant.sessions())));
-        } catch (SQLFeatureNotSupportedException unsupported) {
-            return Optional.empty();
+        try (Connection connection = added.getConnection()) {
+            return AddedDatabase.of(database.name() + " (added)", connection)
+                    .map(found -> new JoinedPool(participant, added, found));
         }
     }
 
     /** Whether recovery would find a prepared branch of this pool. If not, none may be prepared. */
     public boolean isRecoverable() {
-        return !(database instanceof AddedDatabase added) || added.isRecoverable();
+        return !(database instanceof AddedDatabase);
     }
 
     public XaParticipant participant() {

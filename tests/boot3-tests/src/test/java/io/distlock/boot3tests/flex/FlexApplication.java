@@ -58,7 +58,13 @@ public class FlexApplication {
         }
 
         @PostMapping("/archive")
-        public void addAndArchive(@RequestParam String id) {
+        @DistributedTransaction
+        public void archiveAndAdd(@RequestParam String id) {
+            DataSourceKey.use("archive", () -> entries.add(id));
+            entries.add(id);
+        }
+
+        public void addAndArchive(String id) {
             entries.add(id);
             DataSourceKey.use("archive", () -> entries.add(id));
         }

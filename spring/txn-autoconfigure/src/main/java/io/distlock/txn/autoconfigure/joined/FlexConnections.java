@@ -17,7 +17,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
  * Provides the connections of a MyBatis-Flex {@code DataSource} that was created with one pool. Participants are fixed at startup, so the
- * pools that the application adds share the participant of that one. Thread-safe.
+ * pools that the application adds share the participant of that one. They cannot be prepared, and therefore join only in the initiator.
+ * Thread-safe.
  */
 final class FlexConnections implements DataSourceProxies.Connections {
 
@@ -43,9 +44,10 @@ final class FlexConnections implements DataSourceProxies.Connections {
             return (added.isEmpty() ? flex : MyBatisFlex.withTarget(flex, target)).getConnection();
         }
         boolean mustPrepare = transaction.work().transaction() instanceof IncomingCall;
-        Optional<JoinedPool> pool = join(target).filter(joined -> joined.isRecoverable() || !mustPrepare);
+        Optional<JoinedPool> pool = mustPrepare ? Optional.empty() : join(target);
         if (pool.isEmpty()) {
             UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_POOL);
+            transaction.beforeStatement(); // otherwise, MyBatis keeps this connection for the other pools
             return flex.getConnection();
         }
         DataSource joined = new DelegatingDataSource(target) {
