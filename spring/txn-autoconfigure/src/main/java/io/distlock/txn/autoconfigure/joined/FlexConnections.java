@@ -47,8 +47,7 @@ final class FlexConnections implements DataSourceProxies.Connections {
         Optional<JoinedPool> pool = mustPrepare ? Optional.empty() : join(target);
         if (pool.isEmpty()) {
             UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_POOL);
-            transaction.beforeStatement(); // otherwise, MyBatis keeps this connection for the other pools
-            return flex.getConnection();
+            return independentConnection(transaction);
         }
         DataSource joined = new DelegatingDataSource(target) {
             @Override
@@ -57,6 +56,20 @@ final class FlexConnections implements DataSourceProxies.Connections {
             }
         };
         return MyBatisFlex.withTarget(flex, joined).getConnection();
+    }
+
+    /** Stops MyBatis from keeping it for the other pools. Without auto-commit, that would commit each statement, so it is kept. */
+    private Connection independentConnection(JoinedTransaction transaction) throws SQLException {
+        Connection connection = flex.getConnection();
+        try {
+            if (connection.getAutoCommit()) {
+                transaction.beforeStatement();
+            }
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     /** Inspects a pool at its first use, and then forgets those that the application has removed. */
