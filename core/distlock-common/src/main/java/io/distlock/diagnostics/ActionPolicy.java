@@ -60,6 +60,7 @@ public record ActionPolicy(Map<String, Action> entries, Optional<Boolean> strict
             case STRICT -> byStrict;
             case STRICT_OR_SERVICES -> hasServices ? withServices : byStrict;
             case SERVICES -> hasServices ? withServices : WARNING;
+            case REJECT -> new Choice(Action.REJECT, PREFIX + ".warn does not list this problem");
             case ALWAYS_REJECTED -> new Choice(Action.REJECT, "it could never commit");
         };
     }

@@ -14,6 +14,9 @@ public enum DefaultAction {
     /** Rejected if {@code distlock.txn.services} is set, unless {@code distlock.strict} is false. */
     SERVICES,
 
+    /** Rejected whatever {@code distlock.strict} is, because the application has asked for the check. */
+    REJECT,
+
     /** A warning that can only be ignored, usually because it is noticed when nothing is left to reject. */
     NEVER_REJECTED,
 

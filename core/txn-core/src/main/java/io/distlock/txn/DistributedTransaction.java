@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * Runs a method in a distributed transaction, whose branches all commit or all roll back, even if a process crashes.
  *
  * <pre>{@code
- * @DistributedTransaction(timeout = "10s", businessKey = "#order.id")
+ * @DistributedTransaction(writesTo = "stock", timeout = "10s", businessKey = "#order.id")
  * @Transactional
  * public void place(Order order) {
  *     orders.save(order);                            // this service's database
@@ -54,6 +54,15 @@ public @interface DistributedTransaction {
      * none. If the evaluation fails, the method logs a warning and runs without a key.
      */
     String businessKey() default "";
+
+    /**
+     * The services that must write in the transaction, as {@code distlock.txn.services} names them. Unless each has prepared work for a direct
+     * or indirect call, the transaction rolls back. This detects a call that a fallback has skipped, or that did not carry the transaction.
+     *
+     * <p>It does not prove that each call succeeded, so check error codes too. A call without the transaction commits by itself, unless its
+     * handler declares {@link Propagation#MANDATORY}. The names apply once the body of the method begins, to the transaction in which it runs.
+     */
+    String[] writesTo() default {};
 
     /** Whether the method joins, suspends or begins a distributed transaction. Joining one does not change its settings. */
     Propagation propagation() default Propagation.REQUIRED;

@@ -137,6 +137,7 @@ final class ProblemsPage {
             case STRICT -> "Warning; rejected in strict mode.";
             case STRICT_OR_SERVICES -> "Warning; rejected in strict mode, and with a list of services.";
             case SERVICES -> "Warning; rejected with a list of services.";
+            case REJECT -> "Rejected.";
             case NEVER_REJECTED -> "Warning; never rejected.";
             case RECURRING -> "Warning each time; never rejected.";
             case ALWAYS_REJECTED -> "Always rejected.";

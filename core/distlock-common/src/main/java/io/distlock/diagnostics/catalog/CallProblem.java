@@ -3,6 +3,7 @@ package io.distlock.diagnostics.catalog;
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.RECURRING;
+import static io.distlock.diagnostics.DefaultAction.REJECT;
 import static io.distlock.diagnostics.DefaultAction.SERVICES;
 import static io.distlock.diagnostics.DefaultAction.STRICT;
 import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
@@ -344,6 +345,26 @@ public enum CallProblem implements Problem {
             "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
                     + " do not depend on each other."),
+
+    /**
+     * A service that {@code writesTo} names has prepared no work when the transaction is about to commit. Its call was skipped, failed, wrote
+     * nothing, or ran outside the transaction.
+     */
+    MISSING_WRITE(
+            "calls.missing-write",
+            REJECT,
+            "txn.engine.RequiredWrites",
+            "Transaction '%s' lacks a write that writesTo requires, in %s. A call that escaped the transaction may have committed by itself.",
+            "Check for a fallback, a caught error, an early return, another thread, a client that Spring did not build, and a pool that does not"
+                    + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
+
+    /** A method has {@code writesTo}, but transactions do not propagate to other services. It commits without the check. */
+    UNCHECKED_WRITES(
+            "calls.unchecked-writes",
+            WARN,
+            "txn.engine.RequiredWrites",
+            "writesTo on %s has no effect, because transactions do not propagate to other services.",
+            "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
 
     /** A handler rolled back all its writes, but returned a successful response. The transaction has committed without that work. */
     UNDONE_WORK(

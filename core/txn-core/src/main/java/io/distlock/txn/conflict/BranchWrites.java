@@ -95,9 +95,11 @@ public final class BranchWrites {
 
     /** Returns the routines whose names do not rule out a write. */
     List<String> unknownRoutines() {
-        return names.stream()
-                .filter(name -> name.endsWith(SqlNames.ROUTINE) && !SqlEffect.changesNoTable(name))
-                .toList();
+        return names.stream().filter(BranchWrites::isUnknownRoutine).toList();
+    }
+
+    static boolean isUnknownRoutine(String name) {
+        return name.endsWith(SqlNames.ROUTINE) && !SqlEffect.changesNoTable(name);
     }
 
     /** Returns the tables with their operations, and the routines, as {@link SqlNames} lists them; empty if they are unknown. */

@@ -100,6 +100,16 @@ public final class DatabaseWrites {
             writes = List.copyOf(writes);
             undone = List.copyOf(undone);
         }
+
+        /** Counts the databases in which the service has certainly undone its writes. It does not track those of routines. */
+        public int undoneDatabasesOf(String service) {
+            return (int) writes.stream()
+                    .filter(write -> write.service().equalsIgnoreCase(service) && !write.isReadOnly())
+                    .filter(write -> undone.contains(describe(write.service(), write.handler())))
+                    .flatMap(write -> write.names().stream())
+                    .filter(names -> names.stream().noneMatch(BranchWrites::isUnknownRoutine))
+                    .count();
+        }
     }
 
     private record Role(Policy policy, Mode mode, Supplier<String> handler, List<Write> received) {}

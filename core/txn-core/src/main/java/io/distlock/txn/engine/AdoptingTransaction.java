@@ -33,6 +33,9 @@ public interface AdoptingTransaction extends Transaction {
     /** The databases that this process and the services before and after it have written to. */
     DatabaseWrites writes();
 
+    /** The services that must have written before this transaction commits, or before this incoming call votes yes. */
+    RequiredWrites requiredWrites();
+
     /** What explains the outcome to an operator. */
     TransactionDetails details();
 

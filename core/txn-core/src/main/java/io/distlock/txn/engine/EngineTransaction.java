@@ -50,6 +50,7 @@ final class EngineTransaction implements AdoptingTransaction {
     private final Instant since;
     private final TransactionProblems problems = new TransactionProblems(this);
     private final DatabaseWrites writes = new DatabaseWrites(this, problems::application);
+    private final RequiredWrites requiredWrites = new RequiredWrites(this::preparedBranches, problems);
     private final TransactionDetails details = new TransactionDetails();
 
     private final BranchCounter numbers = new BranchCounter(); // guarded by the protocol
@@ -129,6 +130,11 @@ final class EngineTransaction implements AdoptingTransaction {
     @Override
     public DatabaseWrites writes() {
         return writes;
+    }
+
+    @Override
+    public RequiredWrites requiredWrites() {
+        return requiredWrites;
     }
 
     @Override
@@ -501,11 +507,7 @@ final class EngineTransaction implements AdoptingTransaction {
 
         @Override
         public void idle() {
-            List<BranchId> waitingToo;
-            synchronized (protocol) {
-                waitingToo = protocol.prepared();
-            }
-            waitingToo.forEach(setup.calls()::undecided);
+            preparedBranches().forEach(setup.calls()::undecided);
         }
 
         private boolean isUnsure() {
@@ -516,6 +518,12 @@ final class EngineTransaction implements AdoptingTransaction {
     }
 
     // -- helpers
+
+    private List<BranchId> preparedBranches() {
+        synchronized (protocol) {
+            return protocol.prepared();
+        }
+    }
 
     private void requireRoom() {
         if (numbers.count() + adopted >= DecisionRecord.BRANCHES_MAX) {

@@ -49,6 +49,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final long begunNanos;
     private final TransactionProblems problems = new TransactionProblems(this);
     private final DatabaseWrites writes = new DatabaseWrites(this, problems::application);
+    private final RequiredWrites requiredWrites = new RequiredWrites(this::preparedBranches, problems);
     private final TransactionDetails details = new TransactionDetails();
 
     private final Map<BranchId, Progress> branches = new LinkedHashMap<>();
@@ -202,6 +203,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     @Override
     public DatabaseWrites writes() {
         return writes;
+    }
+
+    @Override
+    public RequiredWrites requiredWrites() {
+        return requiredWrites;
     }
 
     @Override
@@ -460,6 +466,10 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     // -- helpers
+
+    private synchronized List<BranchId> preparedBranches() {
+        return in(Progress.PREPARED);
+    }
 
     private IllegalStateException notHere() {
         return new IllegalStateException("Transaction %s was begun by another service, which ends it".formatted(id()));

@@ -87,6 +87,9 @@ public final class OutgoingCall {
             isPrepared = votes.stream().anyMatch(voted -> voted.vote() == Vote.PREPARED);
             hasReportedWrites =
                     summary.isPresent() && !summary.get().writes().stream().allMatch(DatabaseWrites.Write::isReadOnly);
+            summary.filter(response -> !response.undone().isEmpty()).ifPresent(response -> transaction
+                    .requiredWrites()
+                    .responded(context.audience(), votes, response.undoneDatabasesOf(context.audience())));
             counts.add(transaction, votes);
             transaction.answered(branch, votes);
         } else if (read instanceof CallAnswer.Read.Refused refused) {

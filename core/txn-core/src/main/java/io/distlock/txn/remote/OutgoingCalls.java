@@ -43,6 +43,7 @@ public final class OutgoingCalls {
                     "Transaction %s takes no branches of other services".formatted(transaction.id()));
         }
         BranchId branch = adopting.enlistCall(RemoteParticipant.nameOf(target));
+        adopting.requiredWrites().called(target);
         Instant now = runtime.wallClock().instant().truncatedTo(ChronoUnit.MILLIS);
         Duration remaining = Duration.ofMillis(Math.max(transaction.remaining().toMillis(), 1));
         String nonce = CallContext.markedAsAcceptingCounts(runtime.nonce());

@@ -42,7 +42,7 @@ final class SingleServiceProperties implements BeanDefinitionRegistryPostProcess
                 .getPropertySources()
                 .addBefore(
                         StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME,
-                        new MapPropertySource(AutoConfigureTestTransactions.class.getName(), properties));
+                        new MapPropertySource(ServiceList.TEST_TRANSACTIONS, properties));
         if (embedded.equals(read(URL))) {
             properties.put("spring.datasource.driver-class-name", ""); // the URL then selects the driver
         }

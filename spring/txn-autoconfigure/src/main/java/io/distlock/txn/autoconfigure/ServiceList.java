@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** Reads {@code distlock.txn.services}, which selects the defaults for a system of services, before properties are bound. */
@@ -15,6 +16,9 @@ public final class ServiceList {
 
     /** The property source with which a test that has no secret runs without the other services. */
     public static final String TEST_DEFAULTS = "distlockTestDefaults";
+
+    /** The property source with which {@code @AutoConfigureTestTransactions} does the same. */
+    public static final String TEST_TRANSACTIONS = "io.distlock.txn.test.AutoConfigureTestTransactions";
 
     private static final Pattern NAME = Pattern.compile("[\\w.-]{1,48}");
 
@@ -28,6 +32,13 @@ public final class ServiceList {
     /** Whether transactions are propagated to other services and accepted from them. */
     public static boolean areReachable(Environment environment) {
         return BooleanProperty.read(environment, "distlock.txn.http.enabled").orElseGet(() -> areListed(environment));
+    }
+
+    /** Whether the test support lets mocks and stubs replace the other services. */
+    public static boolean areReplacedInTest(Environment environment) {
+        return environment instanceof ConfigurableEnvironment test
+                && (test.getPropertySources().contains(TEST_DEFAULTS)
+                        || test.getPropertySources().contains(TEST_TRANSACTIONS));
     }
 
     /** Whether the application's own pools join distributed transactions, without JTA. */

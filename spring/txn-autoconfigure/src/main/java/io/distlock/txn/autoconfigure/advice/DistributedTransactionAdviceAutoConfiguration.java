@@ -11,6 +11,7 @@ import io.distlock.txn.autoconfigure.database.PoolLimits;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionAdvisor;
 import io.distlock.txn.autoconfigure.interceptor.DistributedTransactionValidator;
 import io.distlock.txn.autoconfigure.interceptor.EarlyTransactionBeanCheck;
+import io.distlock.txn.autoconfigure.interceptor.RequiredWritesAdvisor;
 import io.distlock.txn.autoconfigure.local.DecisionCarrier;
 import io.distlock.txn.autoconfigure.local.KafkaManagerCheck;
 import io.distlock.txn.autoconfigure.local.LocalMode;
@@ -97,6 +98,19 @@ public final class DistributedTransactionAdviceAutoConfiguration {
                         DistributedTransactionProperties.DEFAULT_ADVISOR_ORDER),
                 beans,
                 environment::resolveRequiredPlaceholders);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RequiredWritesAdvisor requiredWritesAdvisor(BeanFactory beans, Environment environment) {
+        return new RequiredWritesAdvisor(beans, environment);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RequiredWritesAdvisor.Positioner requiredWritesAdvisorPositioner() {
+        return new RequiredWritesAdvisor.Positioner();
     }
 
     @Bean

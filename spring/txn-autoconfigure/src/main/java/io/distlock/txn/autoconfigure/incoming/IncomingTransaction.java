@@ -23,6 +23,7 @@ import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.RequiredWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionProblems;
@@ -282,6 +283,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public DatabaseWrites writes() {
         return delegate.writes();
+    }
+
+    @Override
+    public RequiredWrites requiredWrites() {
+        return delegate.requiredWrites();
     }
 
     @Override

@@ -186,6 +186,11 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
     }
 
     private Optional<String> text(Method method, String attribute, String value) {
+        return resolve(placeholders, method, attribute, value);
+    }
+
+    /** Resolves the placeholders of an attribute; empty if the result is blank. */
+    static Optional<String> resolve(StringValueResolver placeholders, Method method, String attribute, String value) {
         if (value.isEmpty()) {
             return Optional.empty();
         }

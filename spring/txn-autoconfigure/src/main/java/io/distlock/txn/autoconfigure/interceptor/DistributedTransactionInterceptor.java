@@ -2,11 +2,14 @@ package io.distlock.txn.autoconfigure.interceptor;
 
 import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.Rejection;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionManager;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.Synchronizations;
+import io.distlock.txn.engine.RequiredWrites;
 import io.distlock.txn.engine.TransactionDetails;
 import java.io.Serial;
 import java.lang.reflect.Method;
@@ -20,11 +23,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -125,7 +130,7 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
             Method method, @Nullable Class<?> targetClass, InvocationCallback invocation) throws Throwable {
         AtomicReference<@Nullable Failure> failed = new AtomicReference<>();
         try {
-            return super.invokeWithinTransaction(method, targetClass, () -> {
+            Object returned = super.invokeWithinTransaction(method, targetClass, () -> {
                 TransactionInfo info = currentTransactionInfo();
                 try {
                     Object result = invocation.proceedWithInvocation();
@@ -135,19 +140,61 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
                     return result;
                 } catch (Throwable failure) {
                     if (info != null) {
-                        failed.set(new Failure(info, failure));
+                        boolean isWithheld = checksWritesAfter(info, failure);
+                        failed.set(new Failure(info, failure, isWithheld));
                         recordFailure(info, failure);
+                        if (isWithheld) {
+                            return null;
+                        }
                     }
                     throw failure;
                 }
             });
+            Failure withheld = failed.get();
+            if (withheld != null) {
+                throw withheld.thrown();
+            }
+            return returned;
         } catch (Throwable thrown) {
             Failure failure = failed.get();
             if (failure != null && failure.thrown() == thrown) {
                 warnIfCommitted(failure.info(), thrown);
+            } else if (failure != null && failure.isWithheld()) {
+                throw combine(failure.thrown(), thrown);
             }
             throw thrown;
         }
+    }
+
+    /** Whether the exception lets a transaction with {@code writesTo} commit. After a violation, Spring would log and discard it. */
+    private static boolean checksWritesAfter(TransactionInfo info, Throwable failure) {
+        return info.getTransactionStatus() != null
+                && info.getTransactionStatus().isNewTransaction()
+                && info.getTransactionAttribute() != null
+                && !info.getTransactionAttribute().rollbackOn(failure)
+                && ThreadTransaction.current()
+                        .flatMap(current -> RequiredWrites.of(current.transaction()))
+                        .filter(writes -> !writes.isEmpty())
+                        .isPresent();
+    }
+
+    /** The method's exception explains a missing write. Any other failure of the commit takes precedence over it. */
+    private static Throwable combine(Throwable ofMethod, Throwable ofCommit) {
+        if (!isMissingWrite(ofCommit)) {
+            ofCommit.addSuppressed(ofMethod);
+            return ofCommit;
+        }
+        if (Stream.of(ofMethod.getSuppressed()).noneMatch(DistributedTransactionInterceptor::isMissingWrite)) {
+            ofMethod.addSuppressed(ofCommit); // once, because the exception can be a constant
+        }
+        return ofMethod;
+    }
+
+    private static boolean isMissingWrite(Throwable failure) {
+        return failure instanceof UnexpectedRollbackException
+                && Optional.ofNullable(failure.getCause())
+                        .flatMap(Rejection::problemOf)
+                        .equals(Optional.of(CallProblem.MISSING_WRITE));
     }
 
     private static boolean declaresFuture(Method method, @Nullable Class<?> targetClass) {
@@ -183,7 +230,7 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
         }
     }
 
-    private record Failure(TransactionInfo info, Throwable thrown) {}
+    private record Failure(TransactionInfo info, Throwable thrown, boolean isWithheld) {}
 
     /** The exception of work that took part is the cause of a later refusal to commit. */
     private void recordFailure(TransactionInfo info, Throwable failure) {

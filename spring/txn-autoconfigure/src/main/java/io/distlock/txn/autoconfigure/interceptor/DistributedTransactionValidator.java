@@ -64,6 +64,9 @@ public final class DistributedTransactionValidator
             for (Class<?> type : LaterBeans.types(beans)) {
                 methodsOf(type);
             }
+            beans.getBeanProvider(RequiredWritesAdvisor.class)
+                    .ifAvailable(writes -> annotatedMethods.forEach(
+                            (type, methods) -> methods.forEach(method -> writes.validate(method, type))));
         }
         if (bypasses != null) {
             bypasses.afterSingletonsInstantiated();

@@ -31,7 +31,7 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         return DistributedTransactionAttributeSource.isCandidate(beanType);
     }
 
-    /** A propagation that only checks for a transaction changes nothing in a correct program. */
+    /** A propagation that only checks for a transaction changes nothing in a correct program. Required writes are lost unless the caller names them too. */
     @Override
     public boolean isLost(Class<?> beanType, Method method, @Nullable Method caller) {
         Propagation needed = propagationOf(method, beanType).orElse(Propagation.SUPPORTS);
@@ -40,6 +40,10 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         }
         Class<?> callerType =
                 caller.getDeclaringClass().isAssignableFrom(beanType) ? beanType : caller.getDeclaringClass();
+        if (!RequiredServices.declaredOn(caller, callerType)
+                .containsAll(RequiredServices.declaredOn(method, beanType))) {
+            return true;
+        }
         Propagation present = propagationOf(caller, callerType).orElse(Propagation.SUPPORTS);
         boolean inTransaction = IN_TRANSACTION.contains(present) || TccAnnotations.isTry(callerType, caller);
         return switch (needed) {

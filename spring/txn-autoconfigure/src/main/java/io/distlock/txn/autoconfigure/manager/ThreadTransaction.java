@@ -6,6 +6,7 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.RequiredWrites;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionProblems;
 import java.util.ArrayList;
@@ -187,6 +188,9 @@ public final class ThreadTransaction {
         }
         if (commit) {
             joined().forEach(JoinedResource::beforeCompletion);
+        }
+        if (commit && transaction.rollbackCause().isEmpty()) {
+            RequiredWrites.of(transaction).ifPresent(RequiredWrites::check);
         }
         if (isPlainJta && !commit) {
             TransactionDetails.of(transaction).markPlainRollback();

@@ -4,6 +4,7 @@ import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.autoconfigure.CallableServices;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
@@ -56,6 +57,12 @@ public final class HttpBranchAutoConfiguration {
     HttpBranchSettings httpBranchSettings(
             HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
         return HttpBranchSettings.of(properties.including(common), environment.getProperty("spring.application.name"));
+    }
+
+    @Bean
+    CallableServices httpBranchCallableServices(HttpBranchSettings settings) {
+        return new CallableServices(
+                settings.options().service(), settings.keysOf().keySet());
     }
 
     @Bean

@@ -1,0 +1,85 @@
+package io.distlock.txn.engine;
+
+import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.txn.BranchId;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.spi.Vote;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
+
+/** Compares the services that {@code writesTo} has named with the votes of a transaction or an incoming call. Thread-safe. */
+public final class RequiredWrites {
+
+    private final Set<String> required = new ConcurrentSkipListSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final Set<String> called = new ConcurrentSkipListSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final Set<BranchId> undone = ConcurrentHashMap.newKeySet();
+    private final Supplier<List<BranchId>> prepared;
+    private final TransactionProblems problems;
+
+    /** @param prepared the branches that would commit, which excludes those of discarded and late calls */
+    RequiredWrites(Supplier<List<BranchId>> prepared, TransactionProblems problems) {
+        this.prepared = prepared;
+        this.problems = problems;
+    }
+
+    public static Optional<RequiredWrites> of(Transaction transaction) {
+        return transaction instanceof AdoptingTransaction adopting
+                ? Optional.of(adopting.requiredWrites())
+                : Optional.empty();
+    }
+
+    public void add(Collection<String> services) {
+        required.addAll(services);
+    }
+
+    public boolean isEmpty() {
+        return required.isEmpty();
+    }
+
+    /** Records that a direct call to the service has joined. */
+    public void called(String service) {
+        called.add(service);
+    }
+
+    /**
+     * Disregards the votes of a called service if they cover only databases whose writes it has undone. Any further branch can be a TCC try,
+     * and so can a vote without a count.
+     */
+    public void responded(String service, List<VotedBranch> votes, int undoneDatabases) {
+        List<VotedBranch> own = votes.stream()
+                .filter(voted -> voted.vote() == Vote.PREPARED && isWorkOf(service, voted.branch()))
+                .toList();
+        if (own.stream().allMatch(voted -> voted.count() > 0)
+                && own.stream().mapToInt(VotedBranch::count).sum() == undoneDatabases) {
+            own.forEach(voted -> undone.add(voted.branch()));
+        }
+    }
+
+    /** Reports the named services that have prepared nothing. Call it once the application can make no further call. */
+    public void check() {
+        List<String> missing = required.stream()
+                .filter(service -> !hasPrepared(service))
+                .map(service -> (called.contains(service)
+                                ? "'%s' (a direct call joined, but failed or left no write)"
+                                : "'%s' (no direct call joined)")
+                        .formatted(service))
+                .toList();
+        if (!missing.isEmpty()) {
+            problems.reportAtCommitWithName(CallProblem.MISSING_WRITE, String.join(", ", missing));
+        }
+    }
+
+    private boolean hasPrepared(String service) {
+        return prepared.get().stream().anyMatch(branch -> isWorkOf(service, branch) && !undone.contains(branch));
+    }
+
+    private static boolean isWorkOf(String service, BranchId branch) {
+        return branch.participant().equalsIgnoreCase(ParticipantNames.SERVICE_PREFIX + service)
+                && !StoreCheck.is(branch);
+    }
+}

@@ -1,0 +1,77 @@
+package io.distlock.txn.autoconfigure.interceptor;
+
+import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
+import io.distlock.txn.engine.RequiredWrites;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.env.Environment;
+
+/**
+ * Adds the names of {@code writesTo} to the current transaction when the body of a method begins. It is the innermost advice, so a call that
+ * other advice replays or rejects requires nothing. Thread-safe.
+ */
+public final class RequiredWritesAdvisor extends StaticMethodMatcherPointcutAdvisor {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient RequiredServices services;
+
+    public RequiredWritesAdvisor(BeanFactory beans, Environment environment) {
+        this.services = new RequiredServices(beans, environment);
+        setClassFilter(DistributedTransactionAttributeSource::isCandidate);
+        setAdvice((MethodInterceptor) invocation -> {
+            Object target = Objects.requireNonNull(invocation.getThis());
+            if (target instanceof Advised inner && inner.indexOf(this) >= 0) {
+                return invocation.proceed(); // a second proxy creator has applied this advisor again
+            }
+            List<String> names = services.of(invocation.getMethod(), AopUtils.getTargetClass(target));
+            beans.getBean(SpringTransactionCoordinator.class)
+                    .current()
+                    .flatMap(RequiredWrites::of)
+                    .ifPresent(writes -> writes.add(names));
+            return invocation.proceed();
+        });
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> targetClass) {
+        return !RequiredServices.declaredOn(method, targetClass).isEmpty();
+    }
+
+    void validate(Method method, Class<?> targetClass) {
+        var unused = services.of(method, targetClass);
+    }
+
+    /** Moves the advisor behind others that also have the lowest precedence. Having no order, it follows all ordered post-processors. */
+    public static final class Positioner implements SmartInstantiationAwareBeanPostProcessor {
+
+        @Override
+        public Object getEarlyBeanReference(Object bean, String name) {
+            return postProcessAfterInitialization(bean, name);
+        }
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            for (Object layer = bean;
+                    AopUtils.isAopProxy(layer) && layer instanceof Advised proxy;
+                    layer = AopProxyUtils.getSingletonTarget(proxy)) {
+                for (Advisor advisor : proxy.getAdvisors()) {
+                    if (advisor instanceof RequiredWritesAdvisor && !proxy.isFrozen()) {
+                        proxy.removeAdvisor(advisor);
+                        proxy.addAdvisor(advisor);
+                    }
+                }
+            }
+            return bean;
+        }
+    }
+}
