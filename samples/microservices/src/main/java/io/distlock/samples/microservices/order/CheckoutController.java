@@ -30,7 +30,7 @@ class CheckoutController {
     }
 
     @PostMapping("/checkouts")
-    @DistributedTransaction(businessKey = "#order.id")
+    @DistributedTransaction(writesTo = "stock", businessKey = "#order.id")
     public void checkOut(@RequestBody Order order) {
         jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")
                 .params(order.id(), order.customer(), order.item(), order.quantity(), order.amount())

@@ -21,7 +21,9 @@ class OrderService {
     }
 
     @Idempotent(name = "place-order", key = "#order.id")
-    @DistributedTransaction(businessKey = "#order.id")
+    @DistributedTransaction(
+            writesTo = {"stock", "account"},
+            businessKey = "#order.id")
     @Transactional
     public void place(Order order) {
         jdbc.sql("INSERT INTO orders (id, customer, item, quantity, amount) VALUES (?, ?, ?, ?, ?)")

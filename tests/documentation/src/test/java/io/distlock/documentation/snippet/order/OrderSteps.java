@@ -15,6 +15,21 @@ abstract class OrderSteps {
 
     abstract void insert(Order order);
 
+    abstract static class RequiredWrite extends OrderSteps {
+
+        private final StockClient stock;
+
+        RequiredWrite(StockClient stock) {
+            this.stock = stock;
+        }
+
+        @DistributedTransaction(writesTo = "stock")
+        public void place(Order order) {
+            insert(order);
+            stock.deduct(order.item(), order.quantity());
+        }
+    }
+
     abstract static class OptionalWork extends OrderSteps {
 
         private final StockClient stock;

@@ -1,6 +1,8 @@
 package io.distlock.documentation.snippet.stock;
 
 import io.distlock.lock.DistributedLock;
+import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Propagation;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -12,6 +14,21 @@ final class StockSteps {
     private StockSteps() {}
 
     record Result(String code) {}
+
+    static class Mandatory {
+
+        private final StockService service;
+
+        Mandatory(StockService service) {
+            this.service = service;
+        }
+
+        @PostMapping("/deduct")
+        @DistributedTransaction(propagation = Propagation.MANDATORY)
+        public void deduct(@RequestParam String item, @RequestParam int quantity) {
+            service.take(item, quantity);
+        }
+    }
 
     static class ErrorCode {
 
