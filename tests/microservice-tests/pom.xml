@@ -15,6 +15,7 @@
   <properties>
     <automatic.module.name>io.distlock.microservices</automatic.module.name>
     <mybatis-spring-boot.version>4.1.0</mybatis-spring-boot.version>
+    <sentinel.version>1.8.9</sentinel.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
   </properties>
 
@@ -117,6 +118,23 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-circuitbreaker-reactor-resilience4j</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.alibaba.csp</groupId>
+      <artifactId>sentinel-annotation-aspectj</artifactId>
+      <version>${sentinel.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.aspectj</groupId>
+          <artifactId>aspectjweaver</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.aspectj</groupId>
+      <artifactId>aspectjrt</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -353,7 +353,7 @@ public enum CallProblem implements Problem {
     MISSING_WRITE(
             "calls.missing-write",
             REJECT,
-            "txn.engine.RequiredWrites",
+            "txn.autoconfigure.interceptor.RequiredWritesAdvisor",
             "Transaction '%s' lacks a write that writesTo requires, in %s. A call that escaped the transaction may have committed by itself.",
             "Check for a fallback, a caught error, an early return, another thread, a client that Spring did not build, and a pool that does not"
                     + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
@@ -362,7 +362,7 @@ public enum CallProblem implements Problem {
     UNCHECKED_WRITES(
             "calls.unchecked-writes",
             WARN,
-            "txn.engine.RequiredWrites",
+            "txn.autoconfigure.interceptor.RequiredWritesAdvisor",
             "writesTo on %s has no effect, because transactions do not propagate to other services.",
             "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
 

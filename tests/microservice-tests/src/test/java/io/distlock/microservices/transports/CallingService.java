@@ -9,6 +9,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
 import java.net.URL;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -173,6 +174,11 @@ class CallingService {
         @DistributedTransaction
         public @Nullable String call(Client client, String id) {
             return client.call(beans, id);
+        }
+
+        @DistributedTransaction(writesTo = "${writes-to:}")
+        public void callRequiringBoth(List<Client> clients, String id) {
+            clients.forEach(client -> client.call(beans, id));
         }
     }
 

@@ -76,7 +76,7 @@ class TransportContractIT {
                 "distlock.strict=true",
                 "spring.main.web-application-type=none",
                 "spring.grpc.server.enabled=true");
-        order = startOrder("distlock.strict=true", "distlock.txn.http.targets.account.require-transaction=true");
+        order = startOrder("writes-to=STOCK, account", "distlock.strict=true", "distlock.txn.http.targets.account.require-transaction=true");
     }
 
     private static ConfigurableApplicationContext startOrder(String... properties) {
@@ -134,6 +134,19 @@ class TransportContractIT {
             });
 
             assertThat(RecordingService.INFORMED).contains(id);
+        }
+
+        @Test
+        void callSatisfiesWritesToForItsServiceOnly() {
+            CallingService.Separate orders = order.getBean(CallingService.Separate.class);
+            Client other = client == Client.GRPC ? Client.FEIGN : Client.GRPC;
+
+            assertThatThrownBy(() -> orders.callRequiringBoth(List.of(client), id))
+                    .hasMessageContaining(CallProblem.MISSING_WRITE.tag());
+            orders.callRequiringBoth(List.of(client, other), id);
+
+            awaitCompletion();
+            assertThat(committedRecords(id)).isOne();
         }
 
         @Override

@@ -248,6 +248,7 @@ class RollingServiceUpdate {
                     "test.bare=true",
                     "test.peers="
                             + peers().stream().map(peer -> peer.address.url()).collect(Collectors.joining(",")),
+                    "test.peer-names=" + peers().stream().map(peer -> peer.name).collect(Collectors.joining(",")),
                     "spring.application.name=" + name,
                     "spring.main.banner-mode=off",
                     "spring.docker.compose.enabled=false",

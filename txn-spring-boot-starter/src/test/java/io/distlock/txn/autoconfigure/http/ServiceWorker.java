@@ -102,7 +102,8 @@ public final class ServiceWorker {
             this.peers = peers.stream().map(url -> client.baseUrl(url).build()).toList();
         }
 
-        @DistributedTransaction(timeout = "5m")
+        /** Releases without {@code writesTo} ignore it. The current build requires their votes. */
+        @DistributedTransaction(timeout = "5m", writesTo = "${test.peer-names}")
         public void writeInAllServices(String id, CompletableFuture<Boolean> commit) {
             jdbc.update("INSERT INTO entry VALUES (?)", id);
             peers.forEach(
