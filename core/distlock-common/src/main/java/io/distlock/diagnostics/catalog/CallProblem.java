@@ -63,6 +63,29 @@ public enum CallProblem implements Problem {
             "Transaction '%s' calls service '%s' through %s, so a rollback does not undo that call.",
             "List the services in distlock.txn.http.services to propagate transactions through every client."),
 
+    /**
+     * A bean injects the {@code FactoryBean} of an HTTP client instead of the client. Calls through the result of {@code getObject()} do not
+     * join, and stay after a rollback.
+     */
+    CLIENT_FACTORY(
+            "calls.client-factory",
+            WARN,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "FactoryBean '%s' is injected into %s. A client that they obtain with getObject() does not propagate transactions, unless it"
+                    + " was built from a builder bean.",
+            "If it calls a listed service, inject the client instead of its factory."),
+
+    /** Sentinel guards Feign clients directly. A fallback hides a call that Sentinel blocks, so the transaction commits without it. */
+    SENTINEL_FALLBACK(
+            "calls.sentinel-fallback",
+            WARN,
+            "txn.autoconfigure.http.PropagationPolicy",
+            "Sentinel blocks Feign calls before they join a transaction. If the client has a fallback, the transaction commits without"
+                    + " the call.",
+            "Replace feign.sentinel.enabled with spring.cloud.openfeign.circuitbreaker.enabled=true, and adapt your rules to its resource"
+                    + " names. Or name the services in @DistributedTransaction(writesTo = ...), and add this problem to"
+                    + " distlock.diagnostics.ignore."),
+
     /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call does not belong to the caller's transaction. */
     TRANSACTION_ON_BREAKER_THREAD(
             "calls.transaction-on-breaker-thread",

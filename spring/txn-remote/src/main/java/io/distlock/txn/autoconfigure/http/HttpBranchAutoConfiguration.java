@@ -156,6 +156,11 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
+    ClientSetupCheck httpBranchClientSetupCheck(PropagationPolicy policy, ConfigurableListableBeanFactory beans) {
+        return new ClientSetupCheck(policy, beans);
+    }
+
+    @Bean
     DependentCalls httpBranchDependentCalls(HttpBranchSettings settings, BeanFactory beans) {
         return new DependentCalls(settings.options().service(), ApplicationProblems.of(beans));
     }
