@@ -345,16 +345,16 @@ public enum JoinedProblem implements Problem {
             "Call getConnection() without arguments, on a DataSource bean for those credentials."),
 
     /**
-     * A transaction manager commits on a pool that is not a bean, or on a connection from before the transaction. That work stays after a
-     * rollback.
+     * A transaction manager commits on a pool that is not a singleton bean, or on a connection from before the transaction. That work stays
+     * after a rollback.
      */
     FOREIGN_CONNECTION(
             "joined.foreign-connection",
             STRICT_OR_SERVICES,
             "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' commits work of '%s' on a connection that has not joined it, so a rollback does not undo that work.",
-            "Declare the connection pool as a DataSource bean, and obtain the connection inside the transaction. If the work is meant to"
-                    + " be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers."),
+            "Declare the connection pool as a DataSource bean without @RefreshScope, and obtain the connection inside the transaction."
+                    + " If the work is meant to be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers."),
 
     /**
      * A task of a propagating executor or circuit breaker uses the database. It does not see the transaction's changes, and its writes stay
@@ -381,13 +381,15 @@ public enum JoinedProblem implements Problem {
             "Declare the manager of the database as a bean, and use it for this work. Keep its class, because a library such as"
                     + " MyBatis-Flex ignores other managers."),
 
-    /** SQL runs on a {@code DataSource} that is not a bean. Its writes commit at once, and stay after a rollback. */
+    /** SQL runs on a {@code DataSource} that is not a singleton bean. Its writes commit at once, and stay after a rollback. */
     UNKNOWN_POOL(
             "joined.unknown-pool",
             WARN,
             "txn.autoconfigure.joined.JoinedWarnings",
-            "Transaction '%s' runs SQL on a DataSource that is not a bean. Its writes commit at once, and a rollback does not undo them.",
-            "Declare the pool as a bean. If its work is meant to be independent, also name it in distlock.txn.xa.non-xa-data-sources."),
+            "Transaction '%s' runs SQL on a DataSource that is not a singleton bean. Its writes commit at once, and a rollback does not"
+                    + " undo them.",
+            "Declare the pool as a bean without @RefreshScope or another scope. If its work is meant to be independent, also name it in"
+                    + " distlock.txn.xa.non-xa-data-sources."),
 
     /** SQL runs through a direct reference to a pool, instead of its bean. Its writes stay after a rollback. */
     RAW_POOL(
@@ -437,6 +439,18 @@ public enum JoinedProblem implements Problem {
                     + " undo its writes.",
             "Use a DataSource bean as the new target, or restart the application."),
 
+    /**
+     * A {@code DataSource} joins through a scoped proxy. A branch can stay prepared if the scope is inactive, or provides a pool of another
+     * database.
+     */
+    SCOPED_POOL(
+            "joined.scoped-pool",
+            WARN,
+            "txn.autoconfigure.joined.JoinedWarnings",
+            "DataSource '%s' joins distributed transactions through a scoped proxy. A branch can stay prepared if the scope is inactive"
+                    + " during recovery, or provides a pool of another database.",
+            "Declare each pool as a singleton bean, and restart the application to change its address."),
+
     /** A connection with auto-commit off is closed without a commit. Its changes are committed, although the pool would roll them back. */
     CLOSED_WITHOUT_COMMIT(
             "joined.closed-without-commit",
@@ -455,16 +469,17 @@ public enum JoinedProblem implements Problem {
             "Use a TransactionSynchronization or @TransactionalEventListener for actions that need the outcome."),
 
     /**
-     * A {@code DataSource} bean was created before the post-processors, or registered as an instance. Its work does not join, and stays after
-     * a rollback.
+     * A {@code DataSource} bean is refresh-scoped, was created before the post-processors, or was registered as an instance. Its work does
+     * not join, and stays after a rollback.
      */
     UNPROCESSED_BEAN(
             "joined.unprocessed-bean",
             WARN,
             "txn.autoconfigure.joined.JoinedWarnings",
-            "DataSource '%s' cannot join distributed transactions, because it was created before post-processors or registered as an"
-                    + " instance. A rollback does not undo its work.",
-            "Declare it with a @Bean method on which no post-processor depends, or name it in distlock.txn.xa.non-xa-data-sources."),
+            "DataSource '%s' cannot join distributed transactions, because it is refresh-scoped, or was created before post-processors or"
+                    + " registered as an instance. A rollback does not undo its work.",
+            "Declare it with a @Bean method without @RefreshScope, on which no post-processor depends. If its work is meant to be"
+                    + " independent, name it in distlock.txn.xa.non-xa-data-sources."),
 
     /**
      * A {@code DataSource} hides the driver's connection, as sharding libraries do. Its work fails or is not atomic. On PostgreSQL, the

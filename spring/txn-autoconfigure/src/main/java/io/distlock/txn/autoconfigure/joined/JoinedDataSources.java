@@ -98,6 +98,7 @@ final class JoinedDataSources
     public Object postProcessAfterInitialization(Object bean, String name) {
         useProxy(bean);
         // A scoped target can be replaced, so its proxy joins instead.
+        // Spring Cloud hides the proxies of its refresh scope from post-processors, so those are only reported.
         if (!(bean instanceof DataSource dataSource) || ScopedProxyUtils.isScopedTarget(name)) {
             return bean;
         }
@@ -227,6 +228,9 @@ final class JoinedDataSources
         }
         if (MyBatisFlex.isDataSource(dataSource)) {
             return joinOnlyPoolOf(dataSource, name);
+        }
+        if (dataSource instanceof ScopedObject) {
+            problems().report(JoinedProblem.SCOPED_POOL, name);
         }
         JoinedDatabase database = new JoinedDatabase(name, dataSource, resources(), properties.obtain());
         databases.add(database);

@@ -29,6 +29,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -142,6 +145,20 @@ class JoinedDataSourcesTests {
                 .run(context -> assertThat(output)
                         .containsOnlyOnce(JoinedProblem.UNPROCESSED_BEAN.tag())
                         .contains("DataSource 'early'"));
+    }
+
+    @Test
+    void scopedPoolJoinsWithAWarning(CapturedOutput output) {
+        service.withInitializer(context -> context.getBeanFactory().registerScope("thread", new SimpleThreadScope()))
+                .withUserConfiguration(ScopedPool.class)
+                .run(context -> {
+                    DataSource pool = context.getBean("pool", DataSource.class);
+
+                    rollBack(context, () -> insert(pool, "a"));
+
+                    assertThat(notes(pool)).isEmpty();
+                    assertThat(output).containsOnlyOnce(JoinedProblem.SCOPED_POOL.tag());
+                });
     }
 
     @Test
@@ -393,6 +410,15 @@ class JoinedDataSourcesTests {
             HikariConfig config = new HikariConfig();
             config.setDataSource(driver);
             return new HikariDataSource(config);
+        }
+    }
+
+    static class ScopedPool {
+
+        @Bean
+        @Scope(scopeName = "thread", proxyMode = ScopedProxyMode.INTERFACES)
+        DataSource pool() {
+            return database();
         }
     }
 }
