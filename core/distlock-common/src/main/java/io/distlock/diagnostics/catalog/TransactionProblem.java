@@ -128,8 +128,10 @@ public enum TransactionProblem implements Problem {
      * A writing {@code @Transactional} method calls a {@code @DistributedTransaction} method. The two commit separately, and deadlock if both
      * change one row.
      *
-     * <p>Put {@code @DistributedTransaction} on the outer method. In a {@code @Transactional} test, set {@code distlock.txn.services} if the
-     * application does, or use {@code @AutoConfigureTestTransactions}.
+     * <p>Put {@code @DistributedTransaction} on the outer method. If a framework such as Spring Batch owns that transaction, make the work
+     * idempotent, and use {@code REQUIRES_NEW} with {@code distlock.txn.services}, or else suspend it with {@code NOT_SUPPORTED}. In a
+     * {@code @Transactional} test, set {@code distlock.txn.services} if the application does, or use
+     * {@code @AutoConfigureTestTransactions}.
      */
     INSIDE_LOCAL_TRANSACTION(
             "txn.inside-local-transaction",
@@ -143,7 +145,7 @@ public enum TransactionProblem implements Problem {
      * A writing {@code @Transactional} method calls a {@code @DistributedTransaction} method with {@code REQUIRES_NEW}. The two commit
      * separately, and deadlock if both change one row.
      *
-     * <p>Put {@code @DistributedTransaction} on the outer method, unless they are meant to be independent.
+     * <p>Put {@code @DistributedTransaction} on the outer method. If they are meant to be independent, as in Spring Batch, ignore this problem.
      */
     NEW_INSIDE_LOCAL_TRANSACTION(
             "txn.new-inside-local-transaction",

@@ -154,10 +154,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                             ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
                             : TransactionProblem.INSIDE_LOCAL_TRANSACTION,
                     options.name(),
-                    TestTransactions.isActive()
-                            ? "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
-                                    + " the test's @Transactional with @AutoConfigureTestTransactions."
-                            : "Put @DistributedTransaction on the outer method instead.");
+                    remedyInsideLocal(isIntended));
         }
         try {
             return ThreadTransaction.begin(engines.engine(log), options);
@@ -165,6 +162,19 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             throw new CannotCreateTransactionException(
                     "Distributed transaction '%s' did not begin: %s".formatted(options.name(), e.getMessage()), e);
         }
+    }
+
+    private String remedyInsideLocal(boolean isIntended) {
+        if (TestTransactions.isActive()) {
+            return "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
+                    + " the test's @Transactional with @AutoConfigureTestTransactions.";
+        }
+        String separate = mode.canNestInLocalTransaction()
+                ? "use @DistributedTransaction(propagation = REQUIRES_NEW)"
+                : "call this method from another bean with @Transactional(propagation = NOT_SUPPORTED)";
+        return "Put @DistributedTransaction on the outer method instead. If a framework such as Spring Batch owns that transaction, "
+                + (isIntended ? "add this problem to distlock.diagnostics.ignore" : separate)
+                + ", and make the work idempotent, because the framework commits its progress separately.";
     }
 
     /** The default timeout does not shorten a caller's longer one. */

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
@@ -26,6 +27,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionOperations;
@@ -84,7 +86,40 @@ class DistributedTransactionManagerTests {
                         .executeWithoutResult(status ->
                                 distributed(context, TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> {})));
 
-        assertThat(output).containsOnlyOnce(TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION.tag());
+        assertThat(output)
+                .containsOnlyOnce(TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION.tag())
+                .contains("distlock.diagnostics.ignore");
+    }
+
+    @Test
+    void remedyInsideTheTransactionOfAFrameworkWorksInAListedService() {
+        database.instance()
+                .withPropertyValues("distlock.txn.services=" + ServiceDatabase.SERVICE)
+                .run(context -> context.getBean(TransactionOperations.class).executeWithoutResult(chunk -> {
+                    assertThatException()
+                            .isThrownBy(
+                                    () -> distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () -> {}))
+                            .withMessageContainingAll("Spring Batch", "REQUIRES_NEW", "idempotent");
+
+                    distributed(context, TransactionDefinition.PROPAGATION_REQUIRES_NEW, () -> {});
+                }));
+    }
+
+    @Test
+    void remedyInsideTheTransactionOfAFrameworkWorksInTheLocalMode() {
+        database.instance()
+                .withPropertyValues("distlock.diagnostics.reject=txn.inside-local-transaction")
+                .run(context -> context.getBean(TransactionOperations.class).executeWithoutResult(chunk -> {
+                    Runnable writer = () -> distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () -> {});
+                    assertThatException()
+                            .isThrownBy(writer::run)
+                            .withMessageContainingAll("Spring Batch", "NOT_SUPPORTED");
+
+                    TransactionTemplate suspending =
+                            new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                    suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+                    suspending.executeWithoutResult(status -> writer.run());
+                }));
     }
 
     private static void distributed(ApplicationContext context, int propagation, Runnable work) {
