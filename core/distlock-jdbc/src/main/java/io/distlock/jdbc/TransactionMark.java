@@ -18,6 +18,7 @@ public final class TransactionMark {
     public static final TransactionMark NONE = new TransactionMark(null);
 
     private static final String NAME = "distlock_txn";
+    private static final int NO_SUCH_SAVEPOINT = 1305;
 
     private final @Nullable Savepoint savepoint;
 
@@ -33,7 +34,7 @@ public final class TransactionMark {
     /**
      * Checks and removes the mark, immediately before the decision or the commit.
      *
-     * @throws SQLException with state 40000 if the mark is gone; the caller must roll back
+     * @throws SQLException with state 40000 if the mark is gone or cannot be checked; the caller must roll back
      */
     public void require(Connection connection) throws SQLException {
         if (savepoint == null) {
@@ -44,12 +45,11 @@ public final class TransactionMark {
         try (Statement statement = DriverConnection.of(connection).createStatement()) {
             statement.execute("RELEASE SAVEPOINT " + NAME);
         } catch (SQLException e) {
-            throw new SQLException(
-                    "The database has ended the transaction while the work was running, after an ignored deadlock or a statement"
+            String reason = e.getErrorCode() == NO_SUCH_SAVEPOINT
+                    ? "The database has ended the transaction while the work was running, after an ignored deadlock or a statement"
                             + " that commits, such as CREATE TABLE or a procedure with its own transaction. Changes committed that way remain: "
-                            + e.getMessage(),
-                    "40000",
-                    e);
+                    : "The database session was closed or failed before the commit, so the transaction rolls back: ";
+            throw new SQLException(reason + e.getMessage(), "40000", e);
         }
     }
 
