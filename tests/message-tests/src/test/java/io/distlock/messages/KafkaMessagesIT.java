@@ -8,6 +8,11 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.context.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -117,6 +122,29 @@ class KafkaMessagesIT extends MessagesContract<TestKafka> {
             }
             deployment.awaitQuiet();
             ((DefaultSingletonBeanRegistry) order.getBeanFactory()).destroySingleton("patient");
+        }
+    }
+
+    @Test
+    void interceptorStoresTheOpenTelemetryContextOfTheSender() {
+        broker.declare("traced");
+        ProducerFactory<?, ?> factory = order.getBean(ProducerFactory.class);
+        Map<String, Object> settings = Map.of("interceptor.classes", TraceInterceptor.class.getName());
+        order.getBeanFactory().registerSingleton("tracing", new KafkaTemplate<>(factory, settings));
+        SpanContext span =
+                SpanContext.create("a".repeat(32), "b".repeat(16), TraceFlags.getSampled(), TraceState.getDefault());
+        try {
+            Context.root()
+                    .with(Span.wrap(span))
+                    .wrap(() -> send(List.of(KafkaMessage.of("traced", "a").withTemplate("tracing"))))
+                    .run();
+            deployment.awaitQuiet();
+
+            assertThat(broker.received("traced"))
+                    .extracting(message -> message.headers().get("traceparent"))
+                    .containsExactly("00-%s-%s-01".formatted(span.getTraceId(), span.getSpanId()));
+        } finally {
+            ((DefaultSingletonBeanRegistry) order.getBeanFactory()).destroySingleton("tracing");
         }
     }
 
