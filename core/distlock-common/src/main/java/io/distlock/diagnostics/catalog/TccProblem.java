@@ -36,6 +36,17 @@ public enum TccProblem implements Problem {
                     + " NOT_SUPPORTED). Otherwise, make the call outside the try."),
 
     /**
+     * A generated client, such as a Dubbo reference, Feign client or HTTP interface, inherits the TCC annotations of its interface. If the
+     * called service is a participant too, each confirm and cancel runs twice.
+     */
+    STUB_PARTICIPANT(
+            "tcc.stub-participant",
+            WARN,
+            "txn.autoconfigure.tcc.TccAdvisor",
+            "Bean '%s' is a generated proxy that inherits @TccParticipant from %s. If it calls a service that is a participant too, each"
+                    + " confirm and cancel runs twice.",
+            "In that case, let open transactions finish, and move the TCC annotations from the interface to that service's class."),
+    /**
      * Under JTA, a try with the fence {@code LOCAL_TX} calls a listed service. The call commits with the try, and remains if the distributed
      * transaction rolls back.
      */

@@ -48,9 +48,13 @@ public final class DistributedTransactionTccAutoConfiguration {
             TccProperties properties,
             DistributedTransactionProperties transactions,
             TccManagers managers,
+            Environment environment,
             ConfigurableListableBeanFactory beans) {
         return new TccBeans(
-                properties.options().withCallTimeout(transactions.participants().timeout()), managers, beans);
+                properties.options().withCallTimeout(transactions.participants().timeout()),
+                managers,
+                environment,
+                beans);
     }
 
     @Bean

@@ -19,11 +19,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -33,10 +37,13 @@ final class TccBeans implements ParticipantSource {
     private final TccOptions options;
     private final Problems problems;
     private final TccManagers managers;
+    private final Environment environment;
     private final ConfigurableListableBeanFactory beans;
     private final Map<Class<?>, TccBean> known = new ConcurrentHashMap<>();
+    private final Set<String> scoped = ConcurrentHashMap.newKeySet();
 
-    TccBeans(TccOptions options, TccManagers managers, ConfigurableListableBeanFactory beans) {
+    TccBeans(TccOptions options, TccManagers managers, Environment environment, ConfigurableListableBeanFactory beans) {
+        this.environment = environment;
         this.options = options;
         this.managers = managers;
         this.beans = beans;
@@ -46,13 +53,20 @@ final class TccBeans implements ParticipantSource {
     @Override
     public Collection<? extends TransactionParticipant> participants() {
         List<TransactionParticipant> participants = new ArrayList<>();
-        for (String name : beans.getBeanNamesForAnnotation(TccParticipant.class)) {
+        List<String> names = List.of(beans.getBeanNamesForAnnotation(TccParticipant.class));
+        for (String name : names) {
+            if (names.contains(ScopedProxyUtils.getTargetBeanName(name))) {
+                continue; // a scoped proxy, whose target is the participant
+            }
             Object bean = beans.getBean(name);
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
             CoroutineMethods.check(type, problems);
+            StubParticipantCheck.check(name, type, environment, problems);
             requireReachable(type, bean);
-            RetriedTryAdvisor.addTo(
-                    bean, type, beans.getBeanProvider(TransactionCoordinator.class)::getObject, problems);
+            adviseRetries(bean, type);
+            if (!beans.isSingleton(name) && scoped.add(name)) {
+                adviseLaterInstances(name, type);
+            }
             TccBean tcc = make(type, name);
             known.putIfAbsent(type, tcc);
             participants.addAll(tcc.participants());
@@ -69,6 +83,23 @@ final class TccBeans implements ParticipantSource {
                             .formatted(type.getName()));
         }
         return found;
+    }
+
+    private void adviseRetries(Object bean, Class<?> type) {
+        RetriedTryAdvisor.addTo(bean, type, beans.getBeanProvider(TransactionCoordinator.class)::getObject, problems);
+    }
+
+    /** A refresh replaces the instance. A post-processor that is added now runs last, and so sees the finished proxy. */
+    private void adviseLaterInstances(String name, Class<?> type) {
+        beans.addBeanPostProcessor(new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String beanName) {
+                if (beanName.equals(name) && AopUtils.isAopProxy(bean)) {
+                    adviseRetries(bean, type);
+                }
+                return bean;
+            }
+        });
     }
 
     private TccBean make(Class<?> type, String name) {
