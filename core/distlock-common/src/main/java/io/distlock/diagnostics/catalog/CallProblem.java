@@ -44,7 +44,8 @@ public enum CallProblem implements Problem {
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
             "Add it to distlock.txn.services (or distlock.txn.http.services). If its work must not roll back, as in an ID, token or"
                     + " permission service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
-                    + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
+                    + " @DistributedTransaction(propagation = NOT_SUPPORTED). If it is a Dubbo provider that is listed under another name, set"
+                    + " its dubbo.application.name to the listed name."),
 
     /** The interceptors of a {@code RestTemplate} were removed after startup. Its calls do not join, and stay after a rollback. */
     INTERCEPTOR_REMOVED(
@@ -140,6 +141,18 @@ public enum CallProblem implements Problem {
             "The Dubbo calls of this application do not join distributed transactions, so a rollback does not undo them.",
             "Add io.distlock:txn-dubbo and distlock.txn.services to the providers, and then to their consumers."),
 
+    /**
+     * A service keeps its own decision log, but has no server through which other services can query it. After its crash, their branches can
+     * stay prepared, even once it has restarted.
+     */
+    UNREACHABLE_LOG(
+            "calls.unreachable-log",
+            WARN,
+            "txn.autoconfigure.http.LogServerCheck",
+            "This instance has no HTTP or gRPC server, so the services that it calls cannot query its decision log. If it crashes during"
+                    + " a transaction, their rows can stay locked, even after its restart.",
+            "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
+                    + " distlock.txn.log.scope=shared. Ignore this problem if another instance with the same name and log has a server."),
     /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
     SERVICE_WITHOUT_DISTLOCK(
             "calls.service-without-distlock",

@@ -137,6 +137,12 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
+    LogServerCheck httpBranchLogServerCheck(
+            ServiceLogs logs, ConfigurableListableBeanFactory beans, Environment environment) {
+        return new LogServerCheck(logs, beans, environment);
+    }
+
+    @Bean
     BranchWatcher httpBranchWatcher(DistributedTransactionProperties properties) {
         return new BranchWatcher(properties.shutdownTimeout());
     }
