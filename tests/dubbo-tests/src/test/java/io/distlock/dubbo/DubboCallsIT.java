@@ -6,10 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.dubbo.LedgerApplication.Arrivals;
 import io.distlock.dubbo.LedgerApplication.Transactions;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.dubbo.DubboBranchAutoConfiguration;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
 import java.net.SocketException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +26,7 @@ import java.util.function.Consumer;
 import org.apache.dubbo.config.MethodConfig;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.config.ServiceConfig;
+import org.apache.dubbo.config.annotation.DubboReference;
 import org.apache.dubbo.rpc.RpcContext;
 import org.apache.dubbo.rpc.RpcException;
 import org.apache.dubbo.rpc.model.ModuleModel;
@@ -433,6 +438,60 @@ class DubboCallsIT {
                 .close();
 
         assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
+    }
+
+    @Test
+    @Order(LAST)
+    void initiatorWithoutAServerAndItsTccStubAreReported(CapturedOutput output) {
+        SpringApplication.run(
+                        OnlyConsumer.class, deployment.arguments("shipping", "spring.main.web-application-type=none"))
+                .close();
+
+        assertThat(output)
+                .containsOnlyOnce(CallProblem.UNREACHABLE_LOG.tag())
+                .containsOnlyOnce(TccProblem.STUB_PARTICIPANT.tag());
+    }
+
+    @Test
+    @Order(LAST)
+    void unlistedApplicationNameIsExplained() {
+        try (ConfigurableApplicationContext provider = start("shipping", "dubbo.application.name=shipping-rpc")) {
+            Ledger ledger = registered(reference -> reference.setGroup("shipping"));
+
+            assertThatThrownBy(() -> transactions.run(() -> ledger.write(id)))
+                    .hasMessageContainingAll("'shipping-rpc'", "set its dubbo.application.name");
+        }
+    }
+
+    @Test
+    @Order(LAST)
+    void listedApplicationNameThatDiffersFromTheServiceNameIsExplained() {
+        try (ConfigurableApplicationContext provider = start(
+                "shipping",
+                "distlock.txn.http.service=parcels",
+                "distlock.txn.services=order,parcels",
+                "distlock.txn.log.jdbc.table-prefix=parcels_")) {
+            Ledger ledger = registered(reference -> reference.setGroup("shipping"));
+
+            assertDooms(() -> ledger.write(id), "dubbo.application.name, 'shipping', differs from its service name");
+        }
+    }
+
+    @TccParticipant("funds")
+    public interface Funds {
+
+        @Try(compensating = true)
+        void charge(int amount);
+
+        @Cancel
+        void refund(int amount);
+    }
+
+    @EnableAutoConfiguration
+    static class OnlyConsumer {
+
+        @DubboReference
+        Funds funds;
     }
 
     @EnableAutoConfiguration

@@ -105,6 +105,10 @@ class LedgerApplication {
             account.write(id);
         }
 
+        public void writeInAccount(String id) {
+            account.write(id);
+        }
+
         @Override
         @DistributedTransaction(propagation = Propagation.NOT_SUPPORTED)
         public void callAccountOutsideTransaction(String id) {

@@ -137,6 +137,11 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return writes().anyMatch(EnlistedWrites::wasAttempted) && writes().noneMatch(EnlistedWrites::remains);
     }
 
+    /** Counts the enlisted connections that have only read, or whose writes were undone. */
+    public long connectionsWithoutWrites() {
+        return writes().filter(written -> !written.remains()).count();
+    }
+
     /** Counts the writing statements of enlisted connections. */
     public int writeCount() {
         return writes().mapToInt(EnlistedWrites::writeCount).sum();

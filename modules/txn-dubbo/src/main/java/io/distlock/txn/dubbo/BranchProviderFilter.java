@@ -41,6 +41,7 @@ public final class BranchProviderFilter implements Filter {
                 .orElseThrow(() -> new RpcException(
                         "This provider cannot join a distributed transaction. Set distlock.txn.services."));
 
+        invocation.put(PartialWorkFilter.FAILURE, false);
         var returned = new AtomicReference<>(new AppResponse(invocation));
         Handled handled = beans.branches().handle(handler(invoker, invocation), contexts, writes, () -> {
             AppResponse response = run(invoker, invocation, beans.coordinator());
@@ -48,10 +49,12 @@ public final class BranchProviderFilter implements Filter {
             if (response.getException() instanceof Exception thrown) {
                 throw thrown;
             }
+            PartialWorkFilter.rollBackRemainingWork(invocation);
             return !response.hasException();
         });
         if (handled.vote().isEmpty()) {
-            throw new RpcException(handled.failure().orElseThrow().getMessage());
+            throw new RpcException(
+                    explain(handled.failure().orElseThrow(), invoker.getUrl().getApplication()));
         }
         AppResponse response = returned.get();
         handled.failure().ifPresent(response::setException);
@@ -79,6 +82,16 @@ public final class BranchProviderFilter implements Filter {
                         .formatted(handler(invoker, invocation), problem));
         coordinator.current().ifPresent(transaction -> transaction.setRollbackOnly(rejection));
         throw rejection;
+    }
+
+    /** A rejection names a service only if the call was addressed to another one. */
+    private static String explain(Throwable rejection, String application) {
+        String message = String.valueOf(rejection.getMessage());
+        return message.contains("service '%s'".formatted(application))
+                ? ("This provider's dubbo.application.name, '%s', differs from its service name. Set it to the service name, or set"
+                                + " distlock.txn.http.service to it. List that name in distlock.txn.services everywhere.")
+                        .formatted(application)
+                : message;
     }
 
     /** Tells overloads, groups and versions apart, because only repeated calls to the same handler may use the same tables. */

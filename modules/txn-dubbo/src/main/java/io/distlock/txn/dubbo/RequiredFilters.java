@@ -15,21 +15,26 @@ public final class RequiredFilters implements ConfigPostProcessor {
 
     @Override
     public void postProcessReferConfig(ReferenceConfig reference) {
-        keep("distlock-consumer", reference, reference.getConsumer());
+        keep("distlock-consumer", "-default", reference, reference.getConsumer());
     }
 
     @Override
     public void postProcessServiceConfig(ServiceConfig service) {
         if (!service.getScopeModel().isInternal()) {
-            keep("distlock-provider", service, service.getProvider());
+            keep("distlock-provider", "-default", service, service.getProvider());
+            // Filters that are listed after "default" would otherwise run inside this one.
+            keep("distlock-partial-work", "default", service, service.getProvider());
         }
     }
 
     private static void keep(
-            String filter, AbstractInterfaceConfig config, @Nullable AbstractInterfaceConfig defaults) {
+            String filter,
+            String ifListed,
+            AbstractInterfaceConfig config,
+            @Nullable AbstractInterfaceConfig defaults) {
         String own = Objects.toString(config.getFilter(), "");
         String all = defaults == null ? own : own + "," + defaults.getFilter();
-        if (all.contains("-default") && !all.contains(filter)) {
+        if (all.contains(ifListed) && !all.contains(filter)) {
             config.setFilter(own.isEmpty() ? filter : own + "," + filter);
         }
     }

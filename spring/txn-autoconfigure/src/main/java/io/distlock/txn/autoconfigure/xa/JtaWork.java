@@ -68,6 +68,11 @@ final class JtaWork implements ConnectionWork {
     }
 
     @Override
+    public boolean hasRemainingWork(int branches) {
+        return branches > transaction.connectionsWithoutWrites();
+    }
+
+    @Override
     public boolean isUndone() {
         return transaction.areWritesUndone();
     }

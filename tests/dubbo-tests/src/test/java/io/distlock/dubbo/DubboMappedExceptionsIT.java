@@ -1,0 +1,142 @@
+package io.distlock.dubbo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distlock.dubbo.LedgerApplication.Transactions;
+import java.net.SocketException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.dubbo.config.ReferenceConfig;
+import org.apache.dubbo.config.ServiceConfig;
+import org.apache.dubbo.rpc.model.ModuleModel;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.UnexpectedRollbackException;
+
+/** Providers whose filter maps exceptions to error codes: {@code stock} with joined connections, and {@code account} with JTA. */
+@Timeout(300)
+class DubboMappedExceptionsIT {
+
+    private static final Map<String, ConfigurableApplicationContext> services = new HashMap<>();
+    private static Deployment deployment;
+
+    private final String id = UUID.randomUUID().toString();
+
+    public interface Steps {
+        String run(String steps, String id);
+    }
+
+    @BeforeAll
+    static void deploy() throws SocketException {
+        deployment = new Deployment();
+        start("account", "distlock.txn.xa.enabled=true");
+        start("stock");
+        start("order");
+    }
+
+    @AfterAll
+    static void stop() {
+        try (Deployment servers = deployment) {
+            services.values().forEach(ConfigurableApplicationContext::close);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stock,write",
+        "stock,write undone",
+        "stock,audit-before write",
+        "stock,try",
+        "stock,call",
+        "account,write",
+        "account,read try",
+        "account,undone"
+    })
+    void remainingWorkRollsBack(String service, String steps) {
+        assertRollsBack(export(service, "dubbo", "error-codes"), steps);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"error-codes", "default,error-codes", "-default,error-codes"})
+    void positionOfTheFilterDoesNotMatter(String filters) {
+        assertRollsBack(export("stock", "tri", filters), "write");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stock,read",
+        "stock,lock",
+        "stock,undone",
+        "stock,lock undone",
+        "stock,audit-before read",
+        "stock,undone audit-after",
+        "account,read",
+        "account,lock",
+        "account,audit-before read",
+        "account,read audit-after"
+    })
+    void methodThatLeavesNoWorkCommits(String service, String steps) {
+        placeOrder(export(service, "dubbo", "error-codes"), steps);
+
+        assertThat(deployment.booked(id)).containsExactly("order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock", "account"})
+    void asynchronousProviderRollsBack(String service) {
+        Steps provider = export(service, "dubbo", "error-codes");
+
+        assertThatThrownBy(() -> placeOrder(provider, "write async"))
+                .hasMessageContaining("responds on another thread");
+
+        assertThat(deployment.booked(id)).isEmpty();
+    }
+
+    private void assertRollsBack(Steps provider, String steps) {
+        assertThatThrownBy(() -> placeOrder(provider, steps)).isInstanceOf(UnexpectedRollbackException.class);
+        assertThat(deployment.booked(id)).isEmpty();
+    }
+
+    private void placeOrder(Steps provider, String steps) {
+        ConfigurableApplicationContext order = services.get("order");
+        order.getBean(Transactions.class).run(() -> {
+            order.getBean(JdbcTemplate.class).update("INSERT INTO entry VALUES (?)", id);
+            assertThat(provider.run(steps, id)).isEqualTo("sold out");
+        });
+    }
+
+    private Steps export(String name, String protocol, String filters) {
+        var service = new ServiceConfig<Steps>(services.get(name).getBean(ModuleModel.class));
+        service.setInterface(Steps.class);
+        service.setRef(new FailingProvider(services.get(name)));
+        service.setGroup(id);
+        service.setFilter(filters);
+        service.setRegister(false);
+        service.export();
+        var reference = new ReferenceConfig<Steps>(services.get("order").getBean(ModuleModel.class));
+        reference.setInterface(Steps.class);
+        reference.setGroup(id);
+        reference.setScope("remote");
+        reference.setUrl(deployment.url(name, protocol));
+        reference.setProvidedBy(name);
+        return reference.get();
+    }
+
+    private static void start(String name, String... settings) {
+        ConfigurableApplicationContext service = new SpringApplication(
+                        LedgerApplication.class, FailingProvider.Reservations.class)
+                .run(deployment.arguments(name, settings));
+        services.put(name, service);
+        JdbcTemplate jdbc = service.getBean(JdbcTemplate.class);
+        jdbc.execute("INSERT INTO entry VALUES ('a row to lock')");
+    }
+}
