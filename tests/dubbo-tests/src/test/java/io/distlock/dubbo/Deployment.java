@@ -56,6 +56,11 @@ final class Deployment implements AutoCloseable {
         return arguments.stream().map("--"::concat).toArray(String[]::new);
     }
 
+    /** Dubbo keeps the servers of a closed context, which a later one in the same JVM cannot use. */
+    void renewDubboPorts(String service) {
+        ports.keySet().removeAll(List.of(service + "dubbo", service + "tri"));
+    }
+
     String url(String service, String protocol) {
         return protocol + "://127.0.0.1:" + port(service, protocol);
     }

@@ -8,6 +8,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.dubbo.LedgerApplication.Arrivals;
+import io.distlock.dubbo.LedgerApplication.Orders;
 import io.distlock.dubbo.LedgerApplication.Transactions;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.dubbo.DubboBranchAutoConfiguration;
@@ -50,6 +51,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 /** Each kind of Dubbo call, between application contexts in one JVM. */
@@ -75,7 +77,7 @@ class DubboCallsIT {
         deployment = new Deployment();
         account = start("account");
         stock = start("stock");
-        order = start("order", "distlock.txn.independent-services=ids");
+        order = start("order", "distlock.txn.independent-services=ids", "spring.profiles.active=order");
     }
 
     @AfterAll
@@ -224,6 +226,36 @@ class DubboCallsIT {
 
         assertThatThrownBy(() -> transactions.run(() -> ledger.write(id)))
                 .isInstanceOf(UnexpectedRollbackException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"return null", "force:return null"})
+    void mockThatHidesACallRollsBackOnlyIfTheWriteIsRequired(String mock) {
+        Ledger unavailable = registered(reference -> {
+            reference.setVersion("3");
+            reference.setMock(mock);
+        });
+        Runnable work = () -> {
+            order.getBean(JdbcTemplate.class).update("INSERT INTO entry VALUES (?)", id);
+            unavailable.write(id);
+        };
+
+        assertThatThrownBy(() -> order.getBean(Orders.class).place(work))
+                .hasStackTraceContaining(CallProblem.MISSING_WRITE.tag());
+        assertThat(deployment.booked(id)).isEmpty();
+
+        transactions.run(work);
+        assertThat(deployment.booked(id)).containsExactly("order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void requiredWriteCommits(String protocol) {
+        Ledger ledger = direct(protocol, reference -> reference.setMock("return null"));
+
+        order.getBean(Orders.class).place(() -> ledger.write(id));
+
+        assertThat(deployment.booked(id)).containsExactly("stock");
     }
 
     @Test
@@ -559,6 +591,7 @@ class DubboCallsIT {
     }
 
     private static ConfigurableApplicationContext start(String service, String... settings) {
+        deployment.renewDubboPorts(service);
         return SpringApplication.run(LedgerApplication.class, deployment.arguments(service, settings));
     }
 }

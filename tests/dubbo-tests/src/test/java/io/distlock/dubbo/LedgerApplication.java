@@ -13,13 +13,14 @@ import org.apache.dubbo.rpc.RpcContext;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A consumer and provider, of which several run in one JVM. */
 @EnableAutoConfiguration
 @EnableDubbo
-@Import({LedgerApplication.Transactions.class, LedgerApplication.Arrivals.class})
+@Import({LedgerApplication.Transactions.class, LedgerApplication.Orders.class, LedgerApplication.Arrivals.class})
 class LedgerApplication {
 
     @Bean
@@ -42,6 +43,15 @@ class LedgerApplication {
 
         @DistributedTransaction(timeout = "2s")
         public void brief(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Profile("order")
+    static class Orders {
+
+        @DistributedTransaction(writesTo = "stock")
+        public void place(Runnable work) {
             work.run();
         }
     }
