@@ -38,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestTemplate;
 
 /** The usual setups of MyBatis-Flex, as an initiator and as a called service whose only servlet is mapped below a path. */
@@ -136,13 +137,27 @@ class MyBatisFlexIT {
         start(entry("main"));
         addArchive(url("archive"));
 
-        caller.getBean(Ledger.class).distributed(() -> caller.getBean(RestTemplateBuilder.class)
-                .build()
-                .postForLocation(ledgerHttp.url() + "/app/api/archive?id=called", null));
+        call("archive?id=called");
 
         assertThat(rows("archive")).containsExactly("called");
         assertThat(rows("main")).containsExactly("called");
         assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+    }
+
+    @Test
+    void addedPoolWithoutAutoCommitFollowsTheCalledMethod() {
+        HikariDataSource pool = resources.add(new HikariDataSource());
+        pool.setJdbcUrl(url("archive"));
+        pool.setAutoCommit(false);
+        start(entry("main"));
+        addArchive(pool);
+
+        assertThatThrownBy(() -> call("archive-and-fail?id=undone"))
+                .isInstanceOf(HttpClientErrorException.Conflict.class);
+        call("archive-in-transaction?id=kept");
+
+        assertThat(rows("archive")).containsExactly("kept", "kept");
+        assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
     }
 
     @Test
@@ -271,10 +286,20 @@ class MyBatisFlexIT {
                 .untilAsserted(() -> assertThat(ledger.announced()).containsExactly("annotated kept", "called kept"));
     }
 
+    private static void call(String request) {
+        caller.getBean(Ledger.class).distributed(() -> caller.getBean(RestTemplateBuilder.class)
+                .build()
+                .postForLocation(ledgerHttp.url() + "/app/api/" + request, null));
+    }
+
     private void addArchive(String url) {
+        addArchive(DatabaseUrl.dataSource(url));
+    }
+
+    private void addArchive(DataSource pool) {
         FlexGlobalConfig.getConfig(application.getBean(SqlSessionFactory.class).getConfiguration())
                 .getDataSource()
-                .addDataSource("archive", DatabaseUrl.dataSource(url));
+                .addDataSource("archive", pool);
     }
 
     private void assertJoins(String database, String name, Consumer<String> write) {

@@ -2,6 +2,7 @@ package io.distlock.boot3tests.flex;
 
 import com.mybatisflex.annotation.UseDataSource;
 import com.mybatisflex.core.datasource.DataSourceKey;
+import com.mybatisflex.core.row.Db;
 import io.distlock.txn.DistributedTransaction;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,12 +11,14 @@ import org.apache.ibatis.annotations.Mapper;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.http.HttpStatus;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
 /** A service with the starter of MyBatis-Flex and its default transaction manager. */
 @SpringBootApplication(exclude = HibernateJpaAutoConfiguration.class)
@@ -62,6 +65,23 @@ public class FlexApplication {
         public void archiveAndAdd(@RequestParam String id) {
             DataSourceKey.use("archive", () -> entries.add(id));
             entries.add(id);
+        }
+
+        @PostMapping("/archive-in-transaction")
+        @DistributedTransaction
+        public void archiveInTransactionAndAfterIt(@RequestParam String id) {
+            Db.tx(() -> {
+                DataSourceKey.use("archive", () -> entries.add(id));
+                return true;
+            });
+            DataSourceKey.use("archive", () -> entries.add(id));
+        }
+
+        @PostMapping("/archive-and-fail")
+        @DistributedTransaction
+        public void archiveAndFail(@RequestParam String id) {
+            DataSourceKey.use("archive", () -> entries.add(id));
+            throw new ResponseStatusException(HttpStatus.CONFLICT);
         }
 
         public void addAndArchive(String id) {

@@ -63,7 +63,7 @@ final class OutermostMethod implements CalledMethods {
                 flush(ending);
             }
         } finally {
-            leave(ending);
+            leave(ending, true);
         }
         call.rollbackCause()
                 .filter(TransactionTimedOutException.class::isInstance)
@@ -75,7 +75,9 @@ final class OutermostMethod implements CalledMethods {
     @Override
     public void rollback(DefaultTransactionStatus status) {
         if (running != null && running.status() == status) {
-            leave(running);
+            // Spring has begun to complete the synchronizations that the method owns, and MyBatis fails on a second
+            // attempt.
+            leave(running, !status.isNewSynchronization());
         }
     }
 
@@ -120,14 +122,16 @@ final class OutermostMethod implements CalledMethods {
         method.scope().flush(method.readOnly());
     }
 
-    private void leave(Running method) {
+    private void leave(Running method, boolean closesScope) {
         running = null;
         method.timer().ifPresent(timer -> timer.cancel(false));
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(false);
         try {
             ConnectionWork.current().afterCalledMethod();
         } finally {
-            method.scope().close();
+            if (closesScope) {
+                method.scope().close();
+            }
         }
     }
 

@@ -62,7 +62,7 @@ final class FlexConnections implements DataSourceProxies.Connections {
     private Connection independentConnection(JoinedTransaction transaction) throws SQLException {
         Connection connection = flex.getConnection();
         try {
-            if (connection.getAutoCommit()) {
+            if (MyBatisFlex.isInTransaction() || connection.getAutoCommit()) { // Db.tx has turned auto-commit off
                 transaction.beforeStatement();
             }
             return connection;
