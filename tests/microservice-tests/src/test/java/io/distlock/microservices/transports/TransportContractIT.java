@@ -76,7 +76,10 @@ class TransportContractIT {
                 "distlock.strict=true",
                 "spring.main.web-application-type=none",
                 "spring.grpc.server.enabled=true");
-        order = startOrder("writes-to=STOCK, account", "distlock.strict=true", "distlock.txn.http.targets.account.require-transaction=true");
+        order = startOrder(
+                "writes-to=STOCK, account",
+                "distlock.strict=true",
+                "distlock.txn.http.targets.account.require-transaction=true");
     }
 
     private static ConfigurableApplicationContext startOrder(String... properties) {
