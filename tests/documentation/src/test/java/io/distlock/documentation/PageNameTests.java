@@ -27,7 +27,7 @@ class PageNameTests {
     }
 
     @Test
-    void onlyTheUpgradePageAndTheChangelogNameReleases() {
+    void onlyTheUpgradePagesAndTheChangelogNameReleases() {
         List<String> releases = Pattern.compile("(?m)^[0-9a-f]{7}")
                 .matcher(Repository.read(Repository.ROOT.resolve("tests/compatibility/baselines")))
                 .results()
@@ -40,7 +40,11 @@ class PageNameTests {
                 .map(Repository.ROOT::relativize)
                 .toList();
 
-        assertThat(pages).containsExactlyInAnyOrder(Path.of("CHANGELOG.md"), Path.of("docs/operate/upgrading.md"));
+        assertThat(pages)
+                .containsExactlyInAnyOrder(
+                        Path.of("CHANGELOG.md"),
+                        Path.of("docs/operate/upgrading.md"),
+                        Path.of("docs/reference/older-releases.md"));
     }
 
     private static boolean exists(MatchResult name) {
