@@ -58,7 +58,8 @@ groups:
           summary: 'A commit of {{ $labels.instance }} is still failing after {{ $value | humanizeDuration }}'
           description: >-
             The rows of that branch can remain locked. GET /actuator/transactions names the service or participant. Restore it,
-            and the commit completes. Runbook: "A service is down and rows are locked".
+            and the commit completes. Despite its name, this alert does not count kept decisions, which the console labels
+            "Unconfirmed". Runbook: "A service is down and rows are locked".
 
       # One alert for each pair of services, if no instance of the first reaches the second.
       - alert: DistlockServiceUnreachable

@@ -157,7 +157,18 @@ tests:
         eval_time: 50m
         exp_samples: [{labels: '{alertname="DistlockConsensusNodeQuarantined", node="c"}', value: 1}]
 
-  - name: an unconfirmed commit is an alert after 30 s
+  - name: kept decisions are no alert
+    interval: 15s
+    input_series:
+      - series: distlock_transaction_unconfirmed{instance="a", log="jdbc"}
+        values: 100x20
+      - series: distlock_transaction_unconfirmed_age_seconds{instance="a", log="jdbc"}
+        values: 0x20
+    promql_expr_test:
+      - expr: count(ALERTS)
+        eval_time: 5m
+
+  - name: a failing commit is an alert after 30 s
     interval: 15s
     input_series:
       - series: distlock_transaction_unconfirmed_age_seconds{instance="a", log="jdbc"}
