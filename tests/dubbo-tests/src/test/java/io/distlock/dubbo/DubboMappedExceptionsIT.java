@@ -56,6 +56,8 @@ class DubboMappedExceptionsIT {
         "stock,write undone",
         "stock,audit-before write",
         "stock,try",
+        "stock,write-as-mybatis no-match-as-mybatis",
+        "account,write-as-mybatis no-match",
         "stock,call",
         "account,write",
         "account,read try",
@@ -75,12 +77,18 @@ class DubboMappedExceptionsIT {
     @CsvSource({
         "stock,read",
         "stock,lock",
+        "stock,no-match",
+        "stock,no-match-as-mybatis",
+        "stock,lookup",
+        "stock,audit-before undone",
         "stock,undone",
         "stock,lock undone",
         "stock,audit-before read",
         "stock,undone audit-after",
         "account,read",
         "account,lock",
+        "account,no-match",
+        "account,no-match-as-mybatis",
         "account,audit-before read",
         "account,read audit-after"
     })

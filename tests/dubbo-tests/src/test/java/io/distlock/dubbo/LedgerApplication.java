@@ -115,6 +115,10 @@ class LedgerApplication {
             account.write(id);
         }
 
+        public int countInAccount(String id) {
+            return account.count(id);
+        }
+
         public void writeInAccount(String id) {
             account.write(id);
         }

@@ -22,6 +22,7 @@ public final class BranchWrites {
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Map<Object, Boolean> atSavepoints = new WeakHashMap<>();
 
+    private final RowChanges rowChanges = new RowChanges();
     private volatile boolean hasStatements;
     private volatile boolean isUndetermined;
     private boolean wasAttempted;
@@ -60,18 +61,25 @@ public final class BranchWrites {
 
     public void savepointSet(Object savepoint) {
         atSavepoints.put(savepoint, remains);
+        rowChanges.savepointSet(savepoint);
     }
 
     public void rolledBackTo(Object savepoint) {
         remains = atSavepoints.getOrDefault(savepoint, remains);
+        rowChanges.rolledBackTo(savepoint);
     }
 
     /** The branch is empty again. */
     public void clear() {
         names.clear();
+        rowChanges.clear();
         hasStatements = false;
         isUndetermined = false;
         remains = false;
+    }
+
+    public RowChanges rowChanges() {
+        return rowChanges;
     }
 
     /** Whether a write was sent, even if it failed or was rolled back. */

@@ -237,6 +237,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
                 .toList();
     }
 
+    /** Counts those that are prepared. Before the vote, these are TCC tries. */
+    public synchronized int preparedOwnBranches() {
+        return (int) in(Progress.PREPARED).stream().filter(names::containsKey).count();
+    }
+
     /** Dooms the call and aborts its running statements, unless its work has already finished. */
     public void timeOut(Throwable why) {
         List<BranchId> working;

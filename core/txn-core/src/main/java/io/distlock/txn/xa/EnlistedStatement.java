@@ -55,6 +55,9 @@ final class EnlistedStatement implements InvocationHandler {
         }
         Invocations.Call call = () -> Invocations.forward(statement, method, arguments);
         Object result = method.getName().startsWith("execute") ? execute(arguments, call) : call.run();
+        if (method.getName().endsWith("UpdateCount")) {
+            owner.writes().rowChanges().updateCountRead(result);
+        }
         return method.getReturnType() == ResultSet.class ? ChildProxy.wrap(ResultSet.class, result, proxy) : result;
     }
 

@@ -4,6 +4,7 @@ import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.conflict.BranchWrites;
 import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.conflict.TableConflicts;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.TransactionProblems;
@@ -87,13 +88,18 @@ final class EnlistedWrites {
     /** @param sql null for the batch of a plain statement */
     @Nullable
     Object execute(@Nullable String sql, Invocations.Call statement) throws Throwable {
-        if (written.remains() || (sql != null && !mayChangeData(sql))) {
-            return statement.run();
-        }
-        hasExecutedWrite = true;
+        boolean isFirstWrite = !written.remains() && (sql == null || mayChangeData(sql));
+        hasExecutedWrite |= isFirstWrite;
         Object result = statement.run();
-        written.succeeded();
+        if (isFirstWrite) {
+            written.succeeded();
+        }
+        rowChanges().executed(sql == null || read(sql).writes(), result);
         return result;
+    }
+
+    RowChanges rowChanges() {
+        return written.rowChanges();
     }
 
     /** Whether a write was executed, even if it failed or was rolled back. */

@@ -137,9 +137,9 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return writes().anyMatch(EnlistedWrites::wasAttempted) && writes().noneMatch(EnlistedWrites::remains);
     }
 
-    /** Counts the enlisted connections that have only read, or whose writes were undone. */
-    public long connectionsWithoutWrites() {
-        return writes().filter(written -> !written.remains()).count();
+    /** Counts the statements that have changed rows, and were not rolled back. */
+    public int rowChanges() {
+        return writes().mapToInt(written -> written.rowChanges().count()).sum();
     }
 
     /** Counts the writing statements of enlisted connections. */

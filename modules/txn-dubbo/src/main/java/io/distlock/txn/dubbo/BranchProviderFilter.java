@@ -41,7 +41,7 @@ public final class BranchProviderFilter implements Filter {
                 .orElseThrow(() -> new RpcException(
                         "This provider cannot join a distributed transaction. Set distlock.txn.services."));
 
-        invocation.put(PartialWorkFilter.FAILURE, false);
+        invocation.put(WritesBeforeFailureFilter.FAILURE, false);
         var returned = new AtomicReference<>(new AppResponse(invocation));
         Handled handled = beans.branches().handle(handler(invoker, invocation), contexts, writes, () -> {
             AppResponse response = run(invoker, invocation, beans.coordinator());
@@ -49,7 +49,7 @@ public final class BranchProviderFilter implements Filter {
             if (response.getException() instanceof Exception thrown) {
                 throw thrown;
             }
-            PartialWorkFilter.rollBackRemainingWork(invocation);
+            WritesBeforeFailureFilter.rollBackRemainingWork(invocation);
             return !response.hasException();
         });
         if (handled.vote().isEmpty()) {

@@ -270,6 +270,7 @@ final class JoinedBranch implements StatementObserver.Branch {
             if (mayChangeData) {
                 writes.succeeded();
             }
+            writes.rowChanges().executed(mayChangeData && text.writes(), result);
             return result;
         } catch (SQLException e) {
             borrowed.state().interrupted();

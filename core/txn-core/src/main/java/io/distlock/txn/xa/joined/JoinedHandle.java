@@ -203,6 +203,10 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
                 () -> branch.execute(local, text, () -> session.execute(branch.borrowed(), text, autoCommit, call)));
     }
 
+    void updateCountRead(@Nullable Object rows) {
+        activeBranch().ifPresent(branch -> branch.writes().rowChanges().updateCountRead(rows));
+    }
+
     private @Nullable Object observed(
             JoinedStatement statement, StatementText text, boolean isInBranch, Invocations.Call call) throws Throwable {
         Execution execution = new Execution(

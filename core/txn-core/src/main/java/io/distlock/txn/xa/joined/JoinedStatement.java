@@ -161,6 +161,7 @@ final class JoinedStatement implements InvocationHandler {
                     batched.add(call);
                 }
             }
+            case "getUpdateCount", "getLargeUpdateCount" -> owner.updateCountRead(result);
             case "clearBatch" -> batched.clear();
             case "clearParameters" -> settings.values().removeIf(Call::isForParameter);
             case "close" -> {

@@ -169,6 +169,13 @@ public final class JoinedWork {
         return branches.values().stream().anyMatch(branch -> branch.writes().remains());
     }
 
+    /** Counts the statements that have changed rows, and were not rolled back. */
+    public int rowChanges() {
+        return branches.values().stream()
+                .mapToInt(branch -> branch.writes().rowChanges().count())
+                .sum();
+    }
+
     /** Counts the statements that have certainly written. It only grows. */
     public int writeCount() {
         return branches.values().stream().mapToInt(JoinedBranch::writeCount).sum();

@@ -217,6 +217,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     }
 
     @Override
+    public int remainingWrites() {
+        return ConnectionWork.current().rowChanges() + delegate.preparedOwnBranches() + writes().calleeChanges();
+    }
+
+    @Override
     public CalledMethods methods() {
         return methods;
     }

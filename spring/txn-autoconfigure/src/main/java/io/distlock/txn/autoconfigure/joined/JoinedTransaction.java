@@ -249,12 +249,9 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
         return work.mayHaveWritten(tables, includesInserts);
     }
 
-    /** A local rollback withdraws messages, but their branch stays open. */
     @Override
-    public boolean hasRemainingWork(int branches) {
-        work.verifyWrites();
-        return work.hasRemainingWrites()
-                || (locals.hasRolledBack() ? work.irreversibleBranches() : work.otherBranches()) > 0;
+    public int rowChanges() {
+        return work.rowChanges();
     }
 
     @Override

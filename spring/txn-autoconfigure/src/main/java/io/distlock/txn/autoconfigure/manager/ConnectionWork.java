@@ -104,9 +104,9 @@ public interface ConnectionWork extends JoinedResource {
         return false;
     }
 
-    /** Whether a commit of the call's open and prepared branches would keep work. Its own reads and undone writes do not count. */
-    default boolean hasRemainingWork(int branches) {
-        return branches > 0;
+    /** Counts the statements that have changed rows, and were not rolled back. */
+    default int rowChanges() {
+        return 0;
     }
 
     /** Whether a call that has failed may have left work. A mode that cannot tell reads from writes counts both arguments. */

@@ -118,12 +118,6 @@ public final class ThreadTransaction {
         return work().hasUncommittedWrites(branches > 0);
     }
 
-    /** Whether a commit of this incoming call would keep a write, a message, a TCC step or the branch of a further call. */
-    public boolean hasRemainingWork() {
-        return transaction instanceof AdoptingTransaction adopting
-                && work().hasRemainingWork(adopting.pendingBranches());
-    }
-
     /** A branch for messages was opened. A local rollback withdraws the messages that it covers. */
     public void messageBranchOpened() {
         messageBranches++;

@@ -68,8 +68,8 @@ final class JtaWork implements ConnectionWork {
     }
 
     @Override
-    public boolean hasRemainingWork(int branches) {
-        return branches > transaction.connectionsWithoutWrites();
+    public int rowChanges() {
+        return transaction.rowChanges();
     }
 
     @Override
