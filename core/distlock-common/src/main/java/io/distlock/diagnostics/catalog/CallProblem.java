@@ -83,9 +83,9 @@ public enum CallProblem implements Problem {
             "txn.autoconfigure.http.PropagationPolicy",
             "Sentinel blocks Feign calls before they join a transaction. If the client has a fallback, the transaction commits without"
                     + " the call.",
-            "Replace feign.sentinel.enabled with spring.cloud.openfeign.circuitbreaker.enabled=true, and adapt your rules to its resource"
-                    + " names. Or name the services in @DistributedTransaction(writesTo = ...), and add this problem to"
-                    + " distlock.diagnostics.ignore."),
+            "Name the services in @DistributedTransaction(writesTo = ...), and then add this problem to distlock.diagnostics.ignore. With"
+                    + " spring.cloud.openfeign.circuitbreaker.enabled=true instead of feign.sentinel.enabled, calls that this service blocks also"
+                    + " roll back, but its rules then need the client's contextId or name as their resource."),
 
     /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call does not belong to the caller's transaction. */
     TRANSACTION_ON_BREAKER_THREAD(
@@ -152,7 +152,8 @@ public enum CallProblem implements Problem {
             "This instance has no HTTP or gRPC server, so the services that it calls cannot query its decision log. If it crashes during"
                     + " a transaction, their rows can stay locked, even after its restart.",
             "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
-                    + " distlock.txn.log.scope=shared. Ignore this problem if another instance with the same name and log has a server."),
+                    + " distlock.txn.log.scope=shared. Ignore this problem if it begins no transaction, or if another instance with the same"
+                    + " name and log has a server."),
     /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
     SERVICE_WITHOUT_DISTLOCK(
             "calls.service-without-distlock",
@@ -391,7 +392,7 @@ public enum CallProblem implements Problem {
             REJECT,
             "txn.autoconfigure.interceptor.RequiredWritesAdvisor",
             "Transaction '%s' lacks a write that writesTo requires, in %s. A call that escaped the transaction may have committed by itself.",
-            "Check for a fallback, a caught error, an early return, another thread, a client that Spring did not build, and a pool that does not"
+            "Check for a fallback, a caught error, an early return, another thread, REQUIRES_NEW, a client that Spring did not build, and a pool that does not"
                     + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
 
     /** A method has {@code writesTo}, but transactions do not propagate to other services. It commits without the check. */

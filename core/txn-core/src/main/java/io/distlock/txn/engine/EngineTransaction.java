@@ -247,6 +247,9 @@ final class EngineTransaction implements AdoptingTransaction {
 
     @Override
     public Outcome commit() {
+        if (!requiredWrites.isEmpty() && rollbackCause().isEmpty()) {
+            requiredWrites.check(); // for a transaction that the application commits itself
+        }
         problems.votingBegun();
         Outcome result = endAndWait(protocol::commit);
         if (result instanceof Outcome.Committed) {

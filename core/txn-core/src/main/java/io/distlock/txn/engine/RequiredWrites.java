@@ -69,6 +69,7 @@ public final class RequiredWrites {
                                 : "'%s' (no direct call joined)")
                         .formatted(service))
                 .toList();
+        required.clear(); // a second check has nothing to report
         if (!missing.isEmpty()) {
             problems.reportAtCommitWithName(CallProblem.MISSING_WRITE, String.join(", ", missing));
         }

@@ -8,6 +8,7 @@ import io.distlock.txn.autoconfigure.CallableServices;
 import io.distlock.txn.autoconfigure.ServiceList;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,11 +30,13 @@ final class RequiredServices {
         this.environment = environment;
     }
 
-    /** Returns the names as the annotation has them. */
+    /** Returns the names in lower case, with unresolved placeholders. */
     static List<String> declaredOn(Method method, Class<?> type) {
-        return DistributedTransactionAttributeSource.findAnnotation(method, type)
-                .map(annotation -> List.of(annotation.writesTo()))
-                .orElse(List.of());
+        return DistributedTransactionAttributeSource.findAnnotation(method, type).stream()
+                .flatMap(annotation -> Stream.of(annotation.writesTo()))
+                .flatMap(RequiredServices::split)
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     /**
@@ -78,12 +81,14 @@ final class RequiredServices {
                         DistributedTransactionAttributeSource.resolve(
                                 environment::resolveRequiredPlaceholders, method, "writesTo", text)
                                 .stream())
-                .flatMap(text -> Stream.of(text.split(",")))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
+                .flatMap(RequiredServices::split)
                 .toList();
         names.forEach(name -> requireCallable(name, services, method));
         return names;
+    }
+
+    private static Stream<String> split(String names) {
+        return Stream.of(names.split(",")).map(String::strip).filter(name -> !name.isEmpty());
     }
 
     private static void requireCallable(String name, CallableServices services, Method method) {

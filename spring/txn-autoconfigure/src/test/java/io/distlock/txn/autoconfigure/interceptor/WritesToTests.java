@@ -8,7 +8,11 @@ import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Outcome;
 import io.distlock.txn.Propagation;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.CallableServices;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.ServiceList;
@@ -97,6 +101,19 @@ class WritesToTests {
 
             assertThatThrownBy(() -> orders.around(orders::place)).hasMessageContainingAll(MISSING, "Orders.around");
             assertThatThrownBy(() -> orders.around(orders::supports)).hasMessageContaining(MISSING);
+        });
+    }
+
+    @Test
+    void transactionThatTheApplicationCommitsIsChecked() {
+        runner.run(context -> {
+            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+            Transaction transaction = coordinator.begin(TransactionOptions.of("order"));
+            try (var scope = coordinator.bind(transaction)) {
+                context.getBean(Orders.class).supports();
+            }
+
+            assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
         });
     }
 
@@ -214,7 +231,7 @@ class WritesToTests {
             deduct();
         }
 
-        @DistributedTransaction(writesTo = {"stock", "account"})
+        @DistributedTransaction(writesTo = "Stock, account")
         public void withNames() {
             deduct();
         }

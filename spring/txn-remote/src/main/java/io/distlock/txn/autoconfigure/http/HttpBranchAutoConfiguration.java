@@ -60,7 +60,7 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
-    CallableServices httpBranchCallableServices(HttpBranchSettings settings) {
+    CallableServices httpBranchCallees(HttpBranchSettings settings) {
         return new CallableServices(
                 settings.options().service(), settings.keysOf().keySet());
     }
