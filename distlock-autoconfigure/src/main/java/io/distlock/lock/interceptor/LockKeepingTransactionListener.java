@@ -1,8 +1,8 @@
 package io.distlock.lock.interceptor;
 
 import io.distlock.lock.LockContext;
+import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.call.OpenTransactions;
 import io.distlock.spring.IsolationGuard;
 import java.util.List;

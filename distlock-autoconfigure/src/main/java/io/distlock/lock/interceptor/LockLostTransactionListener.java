@@ -2,8 +2,8 @@ package io.distlock.lock.interceptor;
 
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockLostException;
+import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.call.LateWrites;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;

@@ -5,7 +5,7 @@ import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.interceptor.call.AfterTransaction;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
+import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.ContextSwitch;
 import io.distlock.lock.interceptor.call.JointRelease;
 import io.distlock.lock.interceptor.call.LockedCall;

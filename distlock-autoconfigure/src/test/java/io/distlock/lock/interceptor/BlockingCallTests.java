@@ -10,11 +10,13 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockNotAcquiredException;
+import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.OnBusy;
 import io.distlock.lock.OnLost;
+import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.interceptor.call.ActionInvocation;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.call.WorkInterrupt;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -228,8 +230,12 @@ class BlockingCallTests {
         AnnotatedLocks annotatedLocks = new AnnotatedLocks();
         FakeLockHandle handle = new FakeLockHandle(locks, io.distlock.lock.LockKey.of("x"), 1, true);
         held[0] = handle;
-        WorkInterrupt interrupt =
-                WorkInterrupt.begin(new AnnotatedLock(locks, handle, OnLost.INTERRUPT, true, annotatedLocks));
+        WorkInterrupt interrupt = WorkInterrupt.begin(annotatedLocks.add(
+                locks,
+                handle,
+                ActionInvocation.operation(
+                        LockRequest.of(handle.key()), "", OnLost.INTERRUPT, ReleaseTime.AFTER_METHOD),
+                false));
 
         assertThat(interrupt.end()).isFalse();
         held[0].lose();

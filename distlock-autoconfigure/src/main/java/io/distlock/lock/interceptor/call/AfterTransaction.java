@@ -2,7 +2,6 @@ package io.distlock.lock.interceptor.call;
 
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockRequest;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import org.aopalliance.intercept.MethodInvocation;
 
 /** What locks have to know of the transactions of the calling thread. */

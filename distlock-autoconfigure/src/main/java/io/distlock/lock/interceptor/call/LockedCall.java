@@ -5,7 +5,6 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.OnBusy;
 import io.distlock.lock.ReleaseTime;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import java.lang.reflect.Method;
 import java.util.Arrays;

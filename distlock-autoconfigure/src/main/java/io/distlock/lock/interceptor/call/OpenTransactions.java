@@ -1,7 +1,6 @@
 package io.distlock.lock.interceptor.call;
 
 import io.distlock.concurrent.ApplicationLoader;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockRequest;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import io.distlock.lock.interceptor.operation.ReturnKind;
 import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.EarlierCalls;

@@ -1,6 +1,5 @@
 package io.distlock.lock.interceptor.call;
 
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**

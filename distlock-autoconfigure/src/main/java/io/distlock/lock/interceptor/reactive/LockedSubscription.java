@@ -3,7 +3,7 @@ package io.distlock.lock.interceptor.reactive;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockNotAcquiredException;
-import io.distlock.lock.interceptor.call.AnnotatedLocks.AnnotatedLock;
+import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.ContextSwitch;
 import io.distlock.lock.interceptor.call.JointRelease;
 import io.distlock.lock.interceptor.call.LockedCall;
