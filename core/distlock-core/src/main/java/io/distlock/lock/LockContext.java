@@ -1,5 +1,6 @@
 package io.distlock.lock;
 
+import io.distlock.concurrent.Retainable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,6 +82,16 @@ public final class LockContext {
         return innermost == null ? handles().stream().findFirst() : Optional.of(innermost);
     }
 
+    Optional<LockHandle> innermostInUse() {
+        return innermost()
+                .map(last -> isInUse(last)
+                        ? last
+                        : handles().stream()
+                                .filter(LockContext::isInUse)
+                                .findFirst()
+                                .orElse(last));
+    }
+
     /** All handles, the innermost first. */
     public List<LockHandle> handles() {
         if (tree == HandleTree.EMPTY) {
@@ -140,6 +151,10 @@ public final class LockContext {
             }
             restore(remaining);
         };
+    }
+
+    private static boolean isInUse(LockHandle handle) {
+        return !(handle instanceof Retainable retainable && retainable.isRetained());
     }
 
     private boolean isEmpty() {

@@ -24,9 +24,12 @@ import java.util.function.Consumer;
  */
 public interface LockHandle extends AutoCloseable {
 
-    /** The innermost handle that is bound to the calling thread, see {@link LockContext}. */
+    /**
+     * Returns the innermost handle that is {@linkplain LockContext bound} to the calling thread. A lock that a transaction retains after its
+     * blocking call has returned counts only if there is no other.
+     */
     static Optional<LockHandle> current() {
-        return LockContext.current().innermost();
+        return LockContext.current().innermostInUse();
     }
 
     /** The lock that this handle holds; the first of several. */

@@ -40,7 +40,7 @@ public interface LockManager {
      * <p>Inside a transaction, the auto-configured bean holds the lock until that transaction ends, even if the caller closes an enclosing
      * handle earlier. The commit fails if the lock was lost, and automatic fencing applies. Without a transaction, with {@link
      * ReleaseTime#AFTER_METHOD}, or on a manager that you create yourself (also through a {@code LockManagers} bean), the lock is released when the action returns. It does not wait
-     * for a future or publisher that the action returns.
+     * for a future or publisher that the action returns. A decorator of the bean must delegate this method.
      *
      * @throws LockNotAcquiredException if the lock was not acquired, so the action has not run
      * @throws LockLostException if the action has returned, but the lock was lost while it ran

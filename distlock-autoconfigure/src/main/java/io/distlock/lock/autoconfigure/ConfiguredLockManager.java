@@ -121,8 +121,11 @@ final class ConfiguredLockManager implements LockManager {
     }
 
     private LockManager running(LockRequest request, LockSettings settings) {
-        advisor.ifPresent(
-                present -> request.keys().forEach(key -> present.modes().used(key.name(), false)));
+        advisor.ifPresent(present -> request.keys().forEach(key -> {
+            present.modes().used(key.name(), false);
+            present.stores().used(key.name(), storeOf(settings), engines::nameOf);
+            present.keys().used(key);
+        }));
         try {
             return engines.running(storeOf(settings)).manager();
         } catch (LockNotAcquiredException stopped) {

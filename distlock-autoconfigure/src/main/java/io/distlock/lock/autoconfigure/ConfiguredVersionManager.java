@@ -16,9 +16,14 @@ final class ConfiguredVersionManager implements VersionManager {
     private final DistlockProperties properties;
     private final VersionManagers managers;
     private final Optional<DistributedLockAdvisor> advisor;
+    private final LockEngines engines;
 
     ConfiguredVersionManager(
-            DistlockProperties properties, VersionManagers managers, Optional<DistributedLockAdvisor> advisor) {
+            DistlockProperties properties,
+            VersionManagers managers,
+            Optional<DistributedLockAdvisor> advisor,
+            LockEngines engines) {
+        this.engines = engines;
         this.advisor = advisor;
         this.properties = properties;
         this.managers = managers;
@@ -40,8 +45,13 @@ final class ConfiguredVersionManager implements VersionManager {
     }
 
     private VersionManager manager(LockKey key) {
-        advisor.ifPresent(present -> present.modes().used(key.name(), true));
-        return managers.get(properties.settings(key.name()).store().orElse(""));
+        String store = properties.settings(key.name()).store().orElse("");
+        advisor.ifPresent(present -> {
+            present.modes().used(key.name(), true);
+            present.stores().used(key.name(), store, engines::nameOf);
+            present.keys().used(key);
+        });
+        return managers.get(store);
     }
 
     private VersionOptions complete(LockKey key, VersionOptions options) {

@@ -134,8 +134,11 @@ public final class DistlockAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean(value = VersionManager.class, name = "versionManager")
     VersionManager versionManager(
-            VersionManagers managers, DistlockProperties properties, Optional<DistributedLockAdvisor> advisor) {
-        return new ConfiguredVersionManager(properties, managers, advisor);
+            VersionManagers managers,
+            DistlockProperties properties,
+            Optional<DistributedLockAdvisor> advisor,
+            LockEngines engines) {
+        return new ConfiguredVersionManager(properties, managers, advisor, engines);
     }
 
     /** Where a bean of the application, of whatever type, has the usual name. */
@@ -143,8 +146,11 @@ public final class DistlockAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     VersionManager distlockVersionManager(
-            VersionManagers managers, DistlockProperties properties, Optional<DistributedLockAdvisor> advisor) {
-        return new ConfiguredVersionManager(properties, managers, advisor);
+            VersionManagers managers,
+            DistlockProperties properties,
+            Optional<DistributedLockAdvisor> advisor,
+            LockEngines engines) {
+        return new ConfiguredVersionManager(properties, managers, advisor, engines);
     }
 
     /** So that a set-up that cannot work ends the start also with lazy initialization. Clients still connect on first use. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
@@ -7,6 +8,7 @@ import io.distlock.lock.OnLost;
 import io.distlock.lock.ReleaseTime;
 import io.distlock.lock.interceptor.call.ActionInvocation;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
+import io.distlock.lock.interceptor.operation.KeyTextCheck;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import io.distlock.lock.interceptor.operation.LockOperationSource;
 import io.distlock.lock.interceptor.operation.LockPointcut;
@@ -33,11 +35,13 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
     private static final long serialVersionUID = 1L;
 
     private final transient LockPointcut pointcut = new LockPointcut();
-    private final transient AnnotatedLocks annotatedLocks = new AnnotatedLocks();
+    private final transient AnnotatedLocks annotatedLocks;
     private final transient OptimisticAttempts attempts = new OptimisticAttempts();
     private final transient SingletonSupplier<LockAdviceParts> parts;
     private final transient SingletonSupplier<DistributedLockInterceptor> advice;
     private final transient MixedModeCheck modes;
+    private final transient MixedStoreCheck stores;
+    private final transient KeyTextCheck keys;
 
     /**
      * @param order before that of the transaction advisors, after that of {@code @Async}
@@ -46,7 +50,11 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
     public DistributedLockAdvisor(int order, Supplier<LockAdviceParts> parts) {
         setOrder(order);
         this.parts = SingletonSupplier.of(parts);
-        this.modes = new MixedModeCheck(() -> this.parts.obtain().problems());
+        Supplier<Problems> problems = () -> this.parts.obtain().problems();
+        this.annotatedLocks = new AnnotatedLocks(problems);
+        this.modes = new MixedModeCheck(problems);
+        this.stores = new MixedStoreCheck(problems);
+        this.keys = new KeyTextCheck(problems);
         this.advice = SingletonSupplier.of(
                 () -> new DistributedLockInterceptor(this.parts.obtain(), annotatedLocks, attempts));
     }
@@ -67,7 +75,9 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
     public <T extends @Nullable Object, E extends Exception> T call(
             LockManager manager, LockOperation operation, LockManager.LockedCallable<T, E> action) throws E {
         try {
-            return (T) advice.obtain().invoke(new ActionInvocation(manager, action), operation);
+            Object result = advice.obtain().invoke(new ActionInvocation(manager, action), operation);
+            annotatedLocks.actionReturned(operation.template().key(), result);
+            return (T) result;
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Exception e) {
@@ -92,6 +102,14 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
 
     public MixedModeCheck modes() {
         return modes;
+    }
+
+    public MixedStoreCheck stores() {
+        return stores;
+    }
+
+    public KeyTextCheck keys() {
+        return keys;
     }
 
     /** Asks for the manager of a store, which fails if there is no such store, or it does not offer that mode. */

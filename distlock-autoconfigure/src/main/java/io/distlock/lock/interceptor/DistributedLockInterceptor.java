@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor;
 
+import io.distlock.concurrent.Retainable;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockNotAcquiredException;
@@ -177,6 +178,8 @@ final class DistributedLockInterceptor implements MethodInterceptor {
                 } else {
                     lock.release();
                 }
+            } else if (lock.handle() instanceof Retainable handle) {
+                handle.markRetained();
             }
         }
     }
@@ -203,7 +206,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         }
         lock.succeeded();
         if (!lock.hasCommitted() || !afterTransaction.endsWithin(call.invocation())) {
-            lock.requireNotLost(); // not after the call's own commit: who hears of a loss may repeat the work
+            lock.requireNotLostAtReturn(); // not after the call's own commit, which the caller might then retry
         }
         return result;
     }

@@ -68,7 +68,7 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
         }
         List<AnnotatedLock> locks = annotatedLocks.in(LockContext.current());
         if (!locks.isEmpty() && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Completion(locks));
+            TransactionSynchronizationManager.registerSynchronization(new Completion(locks, transaction.isReadOnly()));
             locks.forEach(AnnotatedLock::completionPending);
         }
     }
@@ -77,13 +77,18 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
     private static final class Completion implements TransactionSynchronization, IsolationGuard {
 
         private final List<AnnotatedLock> locks;
+        private final boolean isReadOnly;
 
-        Completion(List<AnnotatedLock> locks) {
+        Completion(List<AnnotatedLock> locks, boolean isReadOnly) {
             this.locks = locks;
+            this.isReadOnly = isReadOnly;
         }
 
         @Override
         public void afterCompletion(int status) {
+            if (status == STATUS_COMMITTED && !isReadOnly) {
+                locks.forEach(AnnotatedLock::written);
+            }
             locks.forEach(lock -> lock.transactionEnded(status == STATUS_ROLLED_BACK));
             locks.forEach(AnnotatedLock::completed);
         }

@@ -52,6 +52,43 @@ public enum LockProblem implements Problem {
             "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
             "Use a property that identifies it, such as #order.id."),
 
+    /** The key of a {@code LockRequest} contains an object without {@code toString()}. Equal objects get different locks. */
+    IDENTITY_KEY_IN_CODE(
+            "lock.identity-key-in-code",
+            WARN,
+            "lock.interceptor.DistributedLockValidator",
+            "Lock '%s' has a key that uses the identity of %s, so equal objects get different locks.",
+            "Pass a property that identifies it, such as order.getId()."),
+
+    /**
+     * A {@code LockRequest} uses an object's {@code toString()} as its key, and an annotation of that name uses plain values. They do not
+     * exclude each other, so updates can be lost.
+     */
+    MIXED_KEYS(
+            "lock.mixed-keys",
+            WARN,
+            "lock.interceptor.DistributedLockValidator",
+            "Lock '%s' is requested with an object's toString() as its key, but %s gives plain values. These are different locks, so"
+                    + " updates can be lost.",
+            "Pass the values to LockRequest, such as sku.code() or an enum's name()."),
+
+    /** The action of {@code LockManager.call} returns an unfinished future or a lazy result. That work runs without the lock. */
+    UNFINISHED_RESULT(
+            "lock.unfinished-result",
+            NEVER_REJECTED,
+            "lock.interceptor.call.ReleaseCheck",
+            "Lock '%s' does not cover the remaining work of the %s that the action of LockManager.call has returned.",
+            "Wait for the result inside the action, or use @DistributedLock on a method that returns a CompletionStage, Mono or Flux."),
+
+    /** A decorator of the {@code LockManager} bean does not delegate {@code call}. Its {@code run} and {@code call} ignore transactions. */
+    UNDELEGATED_CALL(
+            "lock.undelegated-call",
+            NEVER_REJECTED,
+            "lock.interceptor.DistributedLockValidator",
+            "%s decorates the LockManager bean without delegating call. If you use its run or call, the lock is released before an"
+                    + " enclosing transaction commits, and is not fenced.",
+            "Override call(LockRequest, LockedCallable) and delegate it. Kotlin's 'by' omits Java default methods."),
+
     /**
      * A lock is acquired programmatically inside a writing transaction, and released before that transaction ends. The next holder can read
      * the old data, and updates can be lost.
@@ -64,7 +101,8 @@ public enum LockProblem implements Problem {
                     + " before this transaction commits, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock, or LockRequest.withRelease(AFTER_TRANSACTION). With another adapter, acquire the"
                     + " lock before the transaction begins, or release it in TransactionSynchronization.afterCompletion. If the lock does not"
-                    + " protect data that this transaction writes, declare withRelease(AFTER_METHOD)."),
+                    + " protect data that this transaction writes, declare withRelease(AFTER_METHOD). A decorator of LockManager must"
+                    + " delegate call."),
 
     /** One name is used for optimistic locks and for locks of another mode. They do not exclude each other, so updates can be lost. */
     MIXED_MODES(
@@ -74,6 +112,26 @@ public enum LockProblem implements Problem {
             "Lock '%s' is used with the mode OPTIMISTIC and with a mode that holds the lock. They do not exclude each other, so updates"
                     + " can be lost.",
             "Use one kind for all code that changes the resource, or give different resources different names."),
+
+    /** An annotation names a store, and its lock name is also used in another store. These locks do not exclude each other. */
+    MIXED_STORES(
+            "lock.mixed-stores",
+            WARN,
+            "lock.interceptor.DistributedLockValidator",
+            "Lock '%s' is used in the stores '%s' and '%s'. They do not exclude each other, so updates can be lost.",
+            "Set distlock.locks.<name>.store, which applies to annotations and code, or give different resources different names."),
+
+    /**
+     * A method with {@code holdOnFailure = false} returns normally, and a rollback follows its commit. A repeated call can duplicate the
+     * committed work.
+     */
+    HOLD_SKIPPED_AFTER_COMMIT(
+            "lock.hold-skipped-after-commit",
+            NEVER_REJECTED,
+            "lock.interceptor.call.ReleaseCheck",
+            "Lock '%s' skips its minHoldTime because its last transaction rolled back, although an earlier one committed and the method"
+                    + " returned normally. A repeated call can duplicate the committed work.",
+            "Run optional transactions outside the locked method, or remove holdOnFailure = false."),
 
     /**
      * A method has Spring Framework's {@code @Retryable} and a {@code minHoldTime}. Its retry finds the lock taken by the failed attempt, and
@@ -109,7 +167,8 @@ public enum LockProblem implements Problem {
             "lock.interceptor.call.SpringAfterTransaction",
             "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
                     + " previous lock holder, and updates can be lost.",
-            "Acquire the lock before the transaction begins, or use READ COMMITTED."),
+            "Acquire the lock before the transaction begins, or use READ COMMITTED. For run or call around REQUIRES_NEW,"
+                    + " withRelease(AFTER_METHOD) prevents a rejection."),
 
     /**
      * A reactive method acquires its lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction, or a method acquires one after

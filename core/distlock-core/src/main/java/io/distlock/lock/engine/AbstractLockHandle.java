@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Retainable;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockStoreException;
@@ -11,11 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Waits for the release of a handle, and closes it. Thread-safe. */
-abstract class AbstractLockHandle implements LockHandle {
+abstract class AbstractLockHandle implements LockHandle, Retainable {
 
     private static final Logger logger = LoggerFactory.getLogger(AbstractLockHandle.class);
 
     private final EngineServices services;
+
+    private volatile boolean isRetained;
 
     // guarded by this
     private int extensions;
@@ -51,6 +54,16 @@ abstract class AbstractLockHandle implements LockHandle {
             // the caller cannot do anything about it, and an exception would hide the result of the work
             logger.debug("Release of {} was not confirmed; it continues in the background", title(), e);
         }
+    }
+
+    @Override
+    public final void markRetained() {
+        isRetained = true;
+    }
+
+    @Override
+    public final boolean isRetained() {
+        return isRetained;
     }
 
     /** Postpones the release until {@link #endExtension}. Returns false if the release has already begun. */

@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import io.distlock.concurrent.Retainable;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #extend extends} the lock.
  * Thread-safe.
  */
-final class NestedLock implements LockHandle {
+final class NestedLock implements LockHandle, Retainable {
 
     final AbstractLockHandle outermost;
     private final AtomicBoolean released = new AtomicBoolean();
     private final AtomicBoolean isExtending = new AtomicBoolean();
+
+    private volatile boolean isRetained;
 
     NestedLock(AbstractLockHandle outermost) {
         this.outermost = outermost;
@@ -95,6 +98,16 @@ final class NestedLock implements LockHandle {
                 ? nested.outermost
                 : handle instanceof AbstractLockHandle own ? own : null;
         return outermost != null && outermost.key().equals(key) ? outermost : null;
+    }
+
+    @Override
+    public void markRetained() {
+        isRetained = true;
+    }
+
+    @Override
+    public boolean isRetained() {
+        return isRetained;
     }
 
     @Override

@@ -9,9 +9,11 @@ import io.distlock.lock.engine.HoldLimit;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import io.distlock.lock.interceptor.operation.ReturnKind;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The lock of one annotated call, from its grant to its release. Thread-safe. */
 public final class AnnotatedLock {
@@ -37,9 +39,11 @@ public final class AnnotatedLock {
     private final PendingCompletions completions = new PendingCompletions();
 
     private volatile boolean hasCommitted;
+    private volatile boolean hasWritten;
     private volatile boolean hasFailed;
     private volatile boolean isRolledBack;
     private volatile boolean abandoned;
+    private volatile @Nullable Future<?> lastResult;
 
     /** Becomes a user of each outer lock that is still held. */
     AnnotatedLock(Call call, LockHandle handle, List<AnnotatedLock> outers, AnnotatedLocks annotatedLocks) {
@@ -104,6 +108,20 @@ public final class AnnotatedLock {
         }
     }
 
+    /** As {@link #requireNotLost}, and tells the caller if a retry would repeat committed work. */
+    public void requireNotLostAtReturn() {
+        try {
+            requireNotLost();
+        } catch (LockLostException lost) {
+            if (!hasWritten) {
+                throw lost;
+            }
+            String message = lost.getMessage()
+                    + " (a transaction under the lock has already committed, so a retry can repeat its work)";
+            throw new LockLostException(message, lost.reason(), lost.getCause());
+        }
+    }
+
     /** Returns the exception for a loss that the handle has already reported. */
     public LockLostException lostException() {
         try {
@@ -155,6 +173,15 @@ public final class AnnotatedLock {
     /** Work was committed under the lock, which was not lost right before. */
     public void committed() {
         hasCommitted = true;
+    }
+
+    /** A transaction that is not read-only has completed with a commit. */
+    public void written() {
+        hasWritten = true;
+    }
+
+    void checkAtRelease(Future<?> result) {
+        lastResult = result;
     }
 
     public void setPending(Object commit, boolean isPending) {
@@ -226,7 +253,11 @@ public final class AnnotatedLock {
         try {
             if (!call.operation().holdOnFailure() && (hasFailed || isRolledBack)) {
                 HoldLimit.skipMinimum(handle);
+                if (hasWritten && !hasFailed && !abandoned && reentered.isEmpty()) {
+                    annotatedLocks.releases().holdSkippedAfterCommit(call.operation());
+                }
             }
+            annotatedLocks.releases().released(call.operation().name(), lastResult);
             release.accept(handle);
         } catch (RuntimeException e) {
             logger.warn("Lock '%s' could not be released and will expire with its lease".formatted(handle.key()), e);

@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -10,11 +11,15 @@ import io.distlock.lock.interceptor.operation.LockOperation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The locks that annotated calls of this application hold now, each from its grant to its release. Thread-safe. */
 public final class AnnotatedLocks {
@@ -23,6 +28,11 @@ public final class AnnotatedLocks {
 
     private final Map<LockHandle, AnnotatedLock> byHandle = new ConcurrentHashMap<>();
     private final OpenTransactions transactions = new OpenTransactions();
+    private final ReleaseCheck releases;
+
+    public AnnotatedLocks(Supplier<Problems> problems) {
+        this.releases = new ReleaseCheck(problems);
+    }
 
     /**
      * To be called in the caller's lock context, and ended with {@link AnnotatedLock#release()} or {@link AnnotatedLock#releaseAsync()}.
@@ -48,6 +58,21 @@ public final class AnnotatedLocks {
             handle.onLost(lost -> logger.warn("Lock '%s' was lost while %s worked".formatted(lost.key(), method)));
         }
         return lock;
+    }
+
+    /** Checks the result of an action. While an outer call or a transaction holds the lock, the caller can still wait for that result. */
+    public void actionReturned(LockKey key, @Nullable Object result) {
+        List<LockHandle> held = LockContext.current().handles(key);
+        if (held.isEmpty()) {
+            releases.released(key.name(), result);
+        } else if (result instanceof Future<?> future) {
+            Optional.ofNullable(byHandle.get(held.get(held.size() - 1)))
+                    .ifPresent(outermost -> outermost.checkAtRelease(future));
+        }
+    }
+
+    ReleaseCheck releases() {
+        return releases;
     }
 
     public boolean isEmpty() {

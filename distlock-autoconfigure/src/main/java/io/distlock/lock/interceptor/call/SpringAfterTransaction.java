@@ -74,12 +74,17 @@ public final class SpringAfterTransaction implements AfterTransaction {
         int level = Math.max(local, DeferredCommit.joinedSnapshotIsolation());
         if (level >= TransactionDefinition.ISOLATION_REPEATABLE_READ && acquiresInsideTransaction(call, held)) {
             // Correct programs take locks between the local transactions of a distributed one.
-            problems.report(
-                    local >= TransactionDefinition.ISOLATION_REPEATABLE_READ
-                            ? ofLocal
-                            : LockProblem.POSSIBLY_INSIDE_SNAPSHOT,
-                    call.operation().name(),
-                    level == TransactionDefinition.ISOLATION_REPEATABLE_READ ? "REPEATABLE READ" : "SERIALIZABLE");
+            LockProblem problem = local >= TransactionDefinition.ISOLATION_REPEATABLE_READ
+                    ? ofLocal
+                    : LockProblem.POSSIBLY_INSIDE_SNAPSHOT;
+            String levelName =
+                    level == TransactionDefinition.ISOLATION_REPEATABLE_READ ? "REPEATABLE READ" : "SERIALIZABLE";
+            if (call.invocation() instanceof ActionInvocation && !call.releasesAfterTransaction()) {
+                // This is the timing of a method with REQUIRES_NEW, but the propagation of an action is unknown.
+                problems.warn(problem, call.operation().name(), levelName);
+            } else {
+                problems.report(problem, call.operation().name(), levelName);
+            }
         }
     }
 

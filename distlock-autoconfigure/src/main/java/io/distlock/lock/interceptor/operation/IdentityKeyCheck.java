@@ -32,6 +32,8 @@ public final class IdentityKeyCheck {
     /** Shared with the startup checks once they have run, so that a method gets one warning. */
     private volatile @Nullable Findings findings;
 
+    private volatile boolean hasReported;
+
     IdentityKeyCheck(SpelNode root, ExpressionTypes types) {
         this.root = root;
         this.types = types;
@@ -58,6 +60,10 @@ public final class IdentityKeyCheck {
                 }
             }
         }
+    }
+
+    boolean hasReported() {
+        return hasReported;
     }
 
     private void check(SpelNode node, Findings findings) {
@@ -115,6 +121,7 @@ public final class IdentityKeyCheck {
 
     /** @param certain false if a subclass may override the method */
     private void report(Class<?> type, boolean certain, Findings findings) {
+        hasReported = true;
         findings.report(
                 certain ? LockProblem.IDENTITY_KEY : LockProblem.POSSIBLE_IDENTITY_KEY,
                 types.method(),
@@ -132,7 +139,7 @@ public final class IdentityKeyCheck {
     }
 
     /** {@link Object#toString()} uses the hash code, so the text is stable if the class overrides either method. */
-    private static boolean hasIdentityText(Class<?> type) {
+    static boolean hasIdentityText(Class<?> type) {
         return inherits(type, "toString") && inherits(type, "hashCode");
     }
 

@@ -32,7 +32,8 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The expression that gives a key of a call, or several. */
-public record KeyExpression(MethodExpression expression, IdentityKeyCheck identities, CollectionKeyCheck collections) {
+public record KeyExpression(
+        MethodExpression expression, IdentityKeyCheck identities, CollectionKeyCheck collections, KeyForms forms) {
 
     /** More parts cannot fit into a key, see {@link LockKey}. */
     private static final int PARTS_MAX = 256;
@@ -69,7 +70,8 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
         this(
                 expression,
                 new IdentityKeyCheck(expression.root(), expression.types()),
-                new CollectionKeyCheck(expression.root(), expression.types()));
+                new CollectionKeyCheck(expression.root(), expression.types()),
+                new KeyForms(expression.type().toClass()));
     }
 
     /** Whether there may be values of the type that make a key; an interface may be that of an enum. */
@@ -166,12 +168,13 @@ public record KeyExpression(MethodExpression expression, IdentityKeyCheck identi
                     "%s gave %d key parts, at most %d are allowed; use an id or a hash for one lock, or keys with smaller batches to lock each element"
                             .formatted(expression, values.size(), PARTS_MAX));
         }
-        return LockKey.of(name, values.stream().flatMap(this::parts).toArray());
+        return forms.observe(
+                LockKey.of(name, values.stream().flatMap(this::parts).toArray()), values);
     }
 
     private LockKey single(String name, @Nullable Object value) {
         return value == null || propertiesOf(value.getClass()).isEmpty()
-                ? LockKey.of(name, part(value))
+                ? forms.observe(LockKey.of(name, part(value)), value)
                 : lock(name, List.of(value));
     }
 

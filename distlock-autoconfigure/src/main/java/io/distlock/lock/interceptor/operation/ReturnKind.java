@@ -91,7 +91,8 @@ public enum ReturnKind {
         return false;
     }
 
-    private static boolean isLazy(Class<?> type) {
+    /** Whether a result of this type can do its work after it was returned. */
+    public static boolean isLazy(Class<?> type) {
         return CompletionStage.class.isAssignableFrom(type)
                 || LAZY.stream().anyMatch(lazy -> lazy.isAssignableFrom(type))
                 || hasSupertypeIn(type, LAZY_NAMES)

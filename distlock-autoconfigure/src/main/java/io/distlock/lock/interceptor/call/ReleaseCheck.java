@@ -1,0 +1,51 @@
+package io.distlock.lock.interceptor.call;
+
+import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.LockProblem;
+import io.distlock.lock.interceptor.operation.LockOperation;
+import io.distlock.lock.interceptor.operation.ReturnKind;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Warns of a lock that ends earlier than its caller probably expects. Thread-safe. */
+final class ReleaseCheck {
+
+    private static final ClassValue<Boolean> IS_LAZY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return ReturnKind.isLazy(type);
+        }
+    };
+
+    private final Supplier<Problems> problems;
+
+    ReleaseCheck(Supplier<Problems> problems) {
+        this.problems = problems;
+    }
+
+    void released(String name, @Nullable Object result) {
+        if (result != null && isUnfinished(result)) {
+            problems.get()
+                    .warn(
+                            LockProblem.UNFINISHED_RESULT,
+                            name,
+                            new Detail(result.getClass().getName()));
+        }
+    }
+
+    void holdSkippedAfterCommit(LockOperation operation) {
+        if (operation.template().minHoldTime().filter(time -> !time.isZero()).isPresent()) {
+            problems.get().warn(LockProblem.HOLD_SKIPPED_AFTER_COMMIT, operation.name());
+        }
+    }
+
+    private static boolean isUnfinished(Object result) {
+        try {
+            return result instanceof Future<?> future ? !future.isDone() : IS_LAZY.get(result.getClass());
+        } catch (RuntimeException | LinkageError unknown) { // a minimal CompletionStage does not support isDone
+            return false;
+        }
+    }
+}
