@@ -1,0 +1,619 @@
+package io.distlock.lock.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LockProblem;
+import io.distlock.lock.InvalidLockKeyException;
+import io.distlock.lock.LockContext;
+import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostException;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.LockMode;
+import io.distlock.lock.LockRequest;
+import io.distlock.lock.LockUpgradeException;
+import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.concurrent.ThreadLock;
+import io.distlock.lock.concurrent.ThreadLocks;
+import io.distlock.lock.contract.LockedMethods.Sku;
+import io.distlock.lock.contract.Way.Lock;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
+
+/**
+ * The contract of all {@linkplain Way ways to lock}. A case has the annotation's result, reports a problem, or is in the lock guide's table of
+ * differences. A problem that a case does not expect fails it.
+ */
+class WaysToLockTests {
+
+    private static Shop shop;
+
+    private final LockManager locks = shop.locks;
+    private final LockedMethods methods = shop.methods;
+    private final String id = UUID.randomUUID().toString();
+    private final Lock stock = lock("stock", id, methods::stock);
+
+    @BeforeAll
+    static void start() {
+        shop = new Shop(UnaryOperator.identity());
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    @AfterEach
+    void nothingElseIsReportedOrBound() {
+        shop.assertReported();
+        assertThat(LockContext.current().handles()).isEmpty();
+    }
+
+    static Stream<Arguments> pairs() {
+        return Stream.of(Way.values())
+                .flatMap(first -> Stream.of(Way.values()).map(second -> Arguments.of(first, second)));
+    }
+
+    // Keys
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void plainValueIsOneLock(Way holder, Way rival) {
+        for (Object key : List.of(
+                "a:b",
+                "Jo.Doe@cafe",
+                "jo@example.com",
+                "f(x) [1]",
+                7L,
+                true,
+                UUID.randomUUID(),
+                LockMode.READ,
+                LocalDate.EPOCH)) {
+            assertExcludes(holder, rival, lock("stock", key, methods::stock));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void compositeKeyIsOneLock(Way holder, Way rival) {
+        assertExcludes(
+                holder, rival, new Lock(locks, LockRequest.of("pair", id, 7), work -> methods.composite(id, 7, work)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void severalKeysLockEachKeyAndNoOther(Way rival) {
+        List<String> keys = List.of(id, "second");
+        Lock both = new Lock(locks, LockRequest.keys("stock", keys), work -> methods.several(keys, work));
+
+        for (Way holder : List.of(Way.ANNOTATION, Way.RUN, Way.CALL, Way.HANDLE)) {
+            holder.hold(both, () -> {
+                assertThat(rival.isExcludedFrom(stock)).isTrue();
+                assertThat(rival.isExcludedFrom(lock("stock", "third", methods::stock)))
+                        .isFalse();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void valueThatOnlyTheAnnotationUnwrapsIsReported(Way rival) {
+        for (Object key : List.of(new Sku(id), Optional.of(id), new Label(id), Size.LARGE)) {
+            Lock item = lock("item", key, methods::item);
+
+            Way.ANNOTATION.hold(
+                    item, () -> assertThat(rival.isExcludedFrom(item)).isFalse());
+
+            shop.assertReported(LockProblem.MIXED_KEYS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void recordIsReportedEvenIfOnlyOtherInstancesCallTheAnnotatedMethod(Way way) {
+        way.hold(inCode("typed", new Sku(id)), () -> {});
+
+        shop.assertReported(LockProblem.MIXED_KEYS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void recordIsOneLockIfBothSidesUseItsValueOrItsText(Way holder, Way rival) {
+        Sku sku = new Sku(id);
+
+        assertExcludes(holder, rival, new Lock(locks, stock.request(), work -> methods.stock(sku, work)));
+        assertExcludes(holder, rival, new Lock(locks, LockRequest.of("text", sku), work -> methods.text(sku, work)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void recordIsOneLockWithoutAnAnnotation(Way way) {
+        assertExcludes(way, Way.RUN, inCode("code", new Sku(id)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void identityInAKeyIsReported(Way way) {
+        Object order = new Order();
+
+        for (Object key : List.of(order, "order-" + order, Optional.of(order), new byte[1], new String[1])) {
+            way.hold(inCode("code", key), () -> {});
+
+            shop.assertReported(LockProblem.IDENTITY_KEY_IN_CODE);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void listInPlaceOfTheKeyPartsIsReported(Way way) {
+        methods.composite(id, 7, () -> {});
+
+        way.hold(inCode("pair", List.of(id, 7)), () -> {});
+
+        shop.assertReported(LockProblem.MIXED_KEYS);
+    }
+
+    @Test
+    void emptyKeyIsRejected() {
+        assertThatThrownBy(() -> methods.stock("", () -> {})).isInstanceOf(InvalidLockKeyException.class);
+        assertThatThrownBy(() -> LockRequest.of("stock", "")).isInstanceOf(InvalidLockKeyException.class);
+    }
+
+    // Results
+
+    @ParameterizedTest
+    @EnumSource
+    void exceptionPassesAndReleases(Way way) {
+        RuntimeException failure = new IllegalStateException();
+
+        assertThatThrownBy(() -> way.hold(stock, () -> {
+                    throw failure;
+                }))
+                .isSameAs(failure);
+
+        assertThat(way.isExcludedFrom(stock)).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void annotationHoldsUntilItsFutureCompletes(Way rival) {
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> result = methods.later(id, work);
+        await().atMost(TestTimeout.LIMIT).pollDelay(Duration.ZERO).until(() -> work.getNumberOfDependents() > 0);
+
+        assertThat(rival.isExcludedFrom(stock)).isTrue();
+
+        work.complete("done");
+        assertThat(result.join()).isEqualTo("done");
+    }
+
+    @Test
+    void resultOfCallThatOutlivesTheLockIsReported() {
+        for (Object result : List.of(new CompletableFuture<String>(), Mono.never(), Stream.empty())) {
+            assertThat(call(result)).isSameAs(result);
+
+            shop.assertReported(LockProblem.UNFINISHED_RESULT);
+        }
+    }
+
+    @Test
+    void futureThatOutlivesTheTransactionIsReported() {
+        shop.commit(() -> call(new CompletableFuture<String>()));
+
+        shop.assertReported(LockProblem.UNFINISHED_RESULT);
+    }
+
+    @Test
+    void futureThatCompletesUnderTheLockIsNotReported() {
+        CompletableFuture<String> work = new CompletableFuture<>();
+
+        call(CompletableFuture.completedFuture("done"));
+        call(CompletableFuture.completedStage("done"));
+        shop.commit(() -> {
+            call(work);
+            work.complete("done");
+        });
+
+        shop.assertReported();
+    }
+
+    // Modes and stores
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void readersShareAndWritersExclude(Way holder, Way rival) {
+        holder.hold(read(), () -> {
+            assertThat(rival.isExcludedFrom(read())).isFalse();
+            assertThat(rival.isExcludedFrom(write())).isTrue();
+        });
+        holder.hold(write(), () -> assertThat(rival.isExcludedFrom(read())).isTrue());
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void readerCannotUpgrade(Way outer, Way inner) {
+        outer.hold(read(), () -> assertThatThrownBy(() -> inner.hold(write(), () -> {}))
+                .isInstanceOf(LockUpgradeException.class));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void nameOfAnOptimisticLockIsReported(Way way) {
+        shop.versions().resource(LockKey.of("versioned", id), shop.versions().defaults());
+
+        way.hold(inCode("versioned", id), () -> {});
+
+        shop.assertReported(LockProblem.MIXED_MODES);
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void storePropertyAndNamedDefaultStoreGiveOneLock(Way holder, Way rival) {
+        assertExcludes(holder, rival, lock("moved", id, methods::moved));
+        assertExcludes(holder, rival, lock("named", id, methods::defaultStore));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
+    void storeThatOnlyTheAnnotationNamesIsReported(Way way) {
+        way.hold(lock("split", id, methods::otherStore), () -> {});
+
+        shop.assertReported(LockProblem.MIXED_STORES);
+    }
+
+    @Test
+    void storeAndKeyOfAnOptimisticLockAreCheckedToo() {
+        shop.versions()
+                .resource(
+                        LockKey.of("split-version", new Order()),
+                        shop.versions().defaults());
+
+        shop.assertReported(LockProblem.MIXED_STORES, LockProblem.IDENTITY_KEY_IN_CODE);
+    }
+
+    // Nesting and fencing tokens
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void nestedCallReentersWithTheSameToken(Way outer, Way inner) {
+        outer.hold(stock, () -> {
+            long token = current().fencingToken();
+            inner.hold(stock, () -> assertThat(current().fencingToken()).isEqualTo(token));
+            assertThat(inner.isExcludedFrom(stock)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void laterHolderHasAHigherToken(Way first, Way second) {
+        List<Long> tokens = new ArrayList<>();
+
+        first.hold(stock, () -> tokens.add(current().fencingToken()));
+        second.hold(stock, () -> tokens.add(current().fencingToken()));
+
+        assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void currentHandleIsThatOfTheRunningCall(Way outer, Way inner) {
+        shop.commit(() -> outer.hold(stock, () -> {
+            inner.hold(
+                    lock("audit", id, methods::audit),
+                    () -> assertThat(current().key().name()).isEqualTo("audit"));
+            assertThat(current().key().name()).isEqualTo("stock");
+        }));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void staleTokenPreventsTheCommit(Way way) {
+        shop.jdbc.update(
+                "insert into distlock_fence values (?, ?)",
+                stock.request().key().id(),
+                Long.MAX_VALUE);
+
+        assertThatThrownBy(() -> shop.commit(() -> way.hold(stock, this::order)))
+                .isInstanceOf(LockLostException.class);
+
+        assertThat(orders()).isZero();
+    }
+
+    // Transactions and losses
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void lockLastsUntilTheTransactionEnds(Way holder, Way rival) {
+        shop.commit(() -> {
+            holder.hold(stock, this::order);
+            assertThat(rival.isExcludedFrom(stock)).isTrue();
+        });
+
+        await().atMost(TestTimeout.LIMIT).pollDelay(Duration.ZERO).until(() -> !rival.isExcludedFrom(stock));
+    }
+
+    @Test
+    void handleAndThreadLockWithoutAReleaseTimeAreReported() {
+        shop.commit(() -> locks.acquire(LockRequest.of("early-handle")).close());
+        shop.assertReported(LockProblem.EARLY_RELEASE);
+
+        ThreadLock lock = ThreadLocks.of(locks).get(LockRequest.of("early-thread"));
+        shop.commit(() -> {
+            assertThat(lock.tryLock()).isTrue();
+            lock.unlock();
+        });
+        shop.assertReported(LockProblem.EARLY_RELEASE);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lossPreventsTheCommitOfTheEnclosingTransaction(Way way) {
+        assertThatThrownBy(() -> shop.commit(() -> {
+                    way.hold(stock, this::order);
+                    shop.loseCurrentLock();
+                }))
+                .isInstanceOf(LockLostException.class);
+
+        assertThat(orders()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANNOTATION", "RUN", "CALL"})
+    void lossPreventsTheCommitOfATransactionInside(Way way) {
+        assertThatThrownBy(() -> way.hold(stock, this::orderAfterALoss))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageNotContaining("already committed");
+
+        assertThat(orders()).isZero();
+    }
+
+    @Test
+    void handleLeavesTheCheckOfATransactionInsideToItsCaller() {
+        Way.HANDLE.hold(stock, () -> {
+            orderAfterALoss();
+            assertThatThrownBy(current()::requireValid).isInstanceOf(LockLostException.class);
+        });
+
+        assertThat(orders()).isOne();
+    }
+
+    @Test
+    void threadLockReportsALossOnlyAtUnlock() {
+        assertThatThrownBy(() -> Way.THREAD_LOCK.hold(stock, this::orderAfterALoss))
+                .isInstanceOf(LockLostException.class);
+
+        assertThat(orders()).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANNOTATION", "RUN", "CALL"})
+    void lossAfterACommitSaysThatWorkHasCommitted(Way way) {
+        assertThatThrownBy(() -> way.hold(stock, () -> {
+                    shop.commit(this::order);
+                    shop.loseCurrentLock();
+                }))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("already committed");
+
+        assertThat(orders()).isOne();
+    }
+
+    @Test
+    void transactionalMethodReturnsAfterALossThatFollowsItsCommit() {
+        methods.inNewTransaction(id, () -> {
+            order();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    shop.loseCurrentLock();
+                }
+            });
+        });
+
+        assertThat(orders()).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lockInsideASnapshotIsRejected(Way way) {
+        assertThatThrownBy(() -> shop.inSnapshot(() -> way.hold(stock, this::order)))
+                .hasMessageContaining(LockProblem.INSIDE_SNAPSHOT.tag());
+
+        shop.assertReported(LockProblem.INSIDE_SNAPSHOT);
+    }
+
+    @Test
+    void lockAroundANewTransactionInsideASnapshotIsAccepted() {
+        shop.inSnapshot(() -> methods.inNewTransaction(id, this::order));
+        shop.assertReported();
+
+        shop.inSnapshot(
+                () -> locks.run(stock.request().withRelease(ReleaseTime.AFTER_METHOD), () -> shop.commit(this::order)));
+        shop.assertReported(LockProblem.INSIDE_SNAPSHOT);
+
+        assertThat(orders()).isEqualTo(2);
+    }
+
+    // Minimum hold time
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void minHoldTimeOutlastsTheCall(Way holder, Way rival) {
+        Lock form = new Lock(
+                locks,
+                LockRequest.of("form", id).withMinHoldTime(Duration.ofHours(1)),
+                work -> methods.minHold(id, work));
+
+        holder.hold(form, () -> {});
+
+        assertThat(rival.isExcludedFrom(form)).isTrue();
+    }
+
+    @Test
+    void holdThatIsSkippedAfterACommitIsReported() {
+        methods.submit(id, () -> {
+            shop.commit(this::order);
+            shop.rollBack();
+        });
+
+        assertThat(locks.isLocked(LockKey.of("submit", id))).isFalse();
+        shop.assertReported(LockProblem.HOLD_SKIPPED_AFTER_COMMIT);
+    }
+
+    @Test
+    void holdThatIsSkippedAfterOnlyReadingIsNotReported() {
+        TransactionTemplate readOnly = shop.newTransaction();
+        readOnly.setReadOnly(true);
+
+        methods.submit(id, () -> {
+            readOnly.executeWithoutResult(status -> {});
+            shop.rollBack();
+        });
+
+        shop.assertReported();
+    }
+
+    // Decorators
+
+    @Test
+    void decoratorThatDoesNotDelegateCallIsReported() {
+        try (Shop decorated = new Shop(Decorator::new)) {
+            decorated.assertReported(LockProblem.UNDELEGATED_CALL);
+        }
+    }
+
+    @Test
+    void decoratorThatDelegatesCallKeepsEachLockUntilTheCommit() {
+        try (Shop decorated = new Shop(manager -> new Decorator(manager) {
+            @Override
+            public <T, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action) throws E {
+                return manager.call(request, action);
+            }
+        })) {
+            for (Way way : Way.values()) {
+                Lock lock = new Lock(
+                        decorated.locks, LockRequest.of("stock", way), work -> decorated.methods.stock(way, work));
+                decorated.commit(() -> {
+                    way.hold(lock, () -> {});
+                    assertThat(way.isExcludedFrom(lock)).isTrue();
+                });
+            }
+            decorated.assertReported();
+        }
+    }
+
+    private static void assertExcludes(Way holder, Way rival, Lock lock) {
+        holder.hold(
+                lock,
+                () -> assertThat(rival.isExcludedFrom(lock)).as("while held").isTrue());
+        assertThat(rival.isExcludedFrom(lock)).as("after the release").isFalse();
+    }
+
+    private Lock lock(String name, Object key, BiConsumer<Object, Runnable> method) {
+        return new Lock(locks, LockRequest.of(name, key), work -> method.accept(key, work));
+    }
+
+    private Lock inCode(String name, Object key) {
+        return lock(name, key, (any, work) -> {
+            throw new AssertionError("Not an annotated lock");
+        });
+    }
+
+    private Lock read() {
+        return new Lock(locks, stock.request().withMode(LockMode.READ), work -> methods.read(id, work));
+    }
+
+    private Lock write() {
+        return new Lock(locks, stock.request().withMode(LockMode.WRITE), work -> methods.write(id, work));
+    }
+
+    private Object call(Object result) {
+        return locks.call(stock.request(), () -> result);
+    }
+
+    private void order() {
+        shop.jdbc.update("insert into orders values (?)", id);
+    }
+
+    private void orderAfterALoss() {
+        shop.commit(() -> {
+            shop.loseCurrentLock();
+            order();
+        });
+    }
+
+    private int orders() {
+        return shop.jdbc.queryForList("select id from orders where id = ?", id).size();
+    }
+
+    private static LockHandle current() {
+        return LockHandle.current().orElseThrow();
+    }
+
+    static final class Order {}
+
+    record Label(String code) {
+        @Override
+        public String toString() {
+            return "label-" + code;
+        }
+    }
+
+    enum Size {
+        LARGE;
+
+        @Override
+        public String toString() {
+            return "L";
+        }
+    }
+
+    /** Implements only the abstract methods. */
+    static class Decorator implements LockManager {
+
+        private final LockManager delegate;
+
+        Decorator(LockManager delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public Optional<LockHandle> tryAcquire(LockRequest request) {
+            return delegate.tryAcquire(request);
+        }
+
+        @Override
+        public LockHandle acquire(LockRequest request) {
+            return delegate.acquire(request);
+        }
+
+        @Override
+        public CompletionStage<LockHandle> acquireAsync(LockRequest request) {
+            return delegate.acquireAsync(request);
+        }
+    }
+}
