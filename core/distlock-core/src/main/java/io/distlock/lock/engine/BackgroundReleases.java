@@ -5,35 +5,53 @@ import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.lock.spi.Owner;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases in the background what nobody in this process holds or waits for any more. A release that was not confirmed is repeated until
- * it is, or until the lease is over. If an attempt to acquire was not answered, even a confirmed release proves nothing, because the
- * attempt may still arrive: the release is repeated until the store has surely forgotten it. Thread-safe.
+ * Releases locks that this process no longer holds or waits for. A release is retried until the store confirms it or the lease has expired.
+ * A request without a response can still arrive after that confirmation, so its release is also repeated afterwards: frequently for a
+ * minute, and then at doubling intervals.
+ *
+ * <p>Thread-safe. The monitor guards the maps and timers, and is not held while the store is called.
  */
 final class BackgroundReleases {
 
     private static final Logger logger = LoggerFactory.getLogger(BackgroundReleases.class);
     private static final int PENDING_MAX = 10_000;
+    private static final int REPEATS_PER_KEY_MAX = 32;
+    private static final long POSTPONE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long FIRST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
     private static final long DELAY_MAX_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long FADE_AFTER_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final LockStore store;
     private final LeaseRules rules;
     private final LongSupplier clock;
     private final ScheduledExecutorService timer;
-    private final ConcurrentMap<Owner, Task> pending = new ConcurrentHashMap<>();
     private final AtomicBoolean warnedOfBacklog = new AtomicBoolean();
+
+    /** Releases of grants and queue entries. Each backlog has its own limit, so that the other two cannot displace these. */
+    private final Map<Owner, Task> known = new HashMap<>();
+
+    /** Releases after acquisitions without a response. An outage adds one for every failed call. */
+    private final Map<Owner, Task> possible = new HashMap<>();
+
+    /** Releases that only guard against a delayed request, oldest first. */
+    private final Map<Owner, Task> confirmed = new LinkedHashMap<>();
+
+    private final Map<LockKey, Integer> inFlight = new HashMap<>();
 
     BackgroundReleases(LockStore store, LeaseRules rules, LongSupplier clock, ScheduledExecutorService timer) {
         this.store = store;
@@ -44,7 +62,7 @@ final class BackgroundReleases {
 
     /** Releases now, and again until the store has answered or {@code untilNanos} is over. */
     void repeatUntilConfirmed(LockKey key, Owner owner, long untilNanos) {
-        start(new Task(key, owner, 0, untilNanos, false));
+        start(new Task(key, owner, 0, untilNanos, false), known);
     }
 
     /**
@@ -54,31 +72,36 @@ final class BackgroundReleases {
      */
     void continueAfter(LockKey key, Owner owner, long keepUntilNanos, long untilNanos, boolean throughout) {
         Task task = new Task(key, owner, keepUntilNanos, untilNanos, throughout);
-        if (enter(task)) {
+        if (enter(task, known)) {
             again(task, FIRST_DELAY_NANOS, 2 * FIRST_DELAY_NANOS);
         }
     }
 
     /** Releases now, and again until {@code untilNanos} is over, whatever the store answers. */
     void repeatUntil(LockKey key, Owner owner, long untilNanos) {
-        start(new Task(key, owner, 0, untilNanos, true));
+        start(new Task(key, owner, 0, untilNanos, true), known);
+    }
+
+    /** Like {@link #repeatUntil}, for an acquisition that may never have reached the store. */
+    void undoUnanswered(LockKey key, Owner owner, long untilNanos) {
+        start(new Task(key, owner, 0, untilNanos, true), possible);
     }
 
     /** The store has passed a lock on to this owner: what nobody here wants any more is released now, not with the next repetition. */
     void onPassedOn(Owner owner) {
-        Task task = pending.get(owner);
+        Task task = find(owner);
         if (task != null) {
             release(task);
         }
     }
 
     /** How many releases go on. */
-    int pending() {
-        return pending.size();
+    synchronized int pending() {
+        return known.size() + possible.size() + confirmed.size();
     }
 
-    private void start(Task task) {
-        if (enter(task)) {
+    private void start(Task task, Map<Owner, Task> backlog) {
+        if (enter(task, backlog)) {
             attempt(task, FIRST_DELAY_NANOS);
         } else {
             release(task); // only the retries are dropped: a ZooKeeper node has no lease that would end it
@@ -86,35 +109,92 @@ final class BackgroundReleases {
     }
 
     /** Registers a task, which replaces an earlier one of the same owner. */
-    private boolean enter(Task task) {
-        if (pending.size() >= PENDING_MAX && !pending.containsKey(task.owner)) {
-            if (warnedOfBacklog.compareAndSet(false, true)) {
-                logger.warn(
-                        "{} lock releases are pending, so further releases are not retried and their locks may stay held until"
-                                + " the lease expires. Check the availability of store '{}'",
-                        PENDING_MAX,
-                        store.name());
+    private boolean enter(Task task, Map<Owner, Task> backlog) {
+        synchronized (this) {
+            if (backlog.size() < PENDING_MAX || backlog.containsKey(task.owner)) {
+                Task earlier = find(task.owner);
+                if (earlier != null) {
+                    remove(earlier);
+                }
+                backlog.put(task.owner, task);
+                return true;
             }
-            return false;
         }
-        pending.put(task.owner, task);
-        return true;
+        if (warnedOfBacklog.compareAndSet(false, true)) {
+            logger.warn(
+                    "{} lock releases are pending, so further releases are not retried and their locks may stay held until"
+                            + " the lease expires. Check the availability of store '{}'",
+                    PENDING_MAX,
+                    store.name());
+        }
+        return false;
+    }
+
+    private synchronized @Nullable Task find(Owner owner) {
+        return known.getOrDefault(owner, possible.getOrDefault(owner, confirmed.get(owner)));
+    }
+
+    private synchronized boolean remove(Task task) {
+        if (task.next != null) {
+            task.next.cancel(false);
+        }
+        return known.remove(task.owner, task)
+                || possible.remove(task.owner, task)
+                || confirmed.remove(task.owner, task);
+    }
+
+    /** A quorum serves one request per key at a time, so unlimited repeats would make real requests time out. */
+    private void repeat(Task task, long nextDelayNanos) {
+        if (!mustYield(task)) {
+            attempt(task, nextDelayNanos);
+        } else if (clock.getAsLong() < task.untilNanos) {
+            again(task, POSTPONE_NANOS, nextDelayNanos);
+        } else {
+            remove(task);
+        }
+    }
+
+    private synchronized boolean mustYield(Task task) {
+        return !known.containsKey(task.owner) && inFlight.getOrDefault(task.key, 0) >= REPEATS_PER_KEY_MAX;
+    }
+
+    private synchronized void countInFlight(LockKey key, int change) {
+        inFlight.merge(key, change, Integer::sum);
+        inFlight.remove(key, 0);
     }
 
     private void attempt(Task task, long nextDelayNanos) {
-        if (!task.equals(pending.get(task.owner))) {
+        if (find(task.owner) != task) {
             return; // replaced
         }
+        countInFlight(task.key, 1);
         release(task).whenComplete((outcome, failure) -> {
-            long left = task.untilNanos - clock.getAsLong();
-            boolean confirmed = failure == null && (!task.throughout || rules.answerEndsCleanUp());
-            if (confirmed || left <= 0) {
-                pending.remove(task.owner, task);
+            countInFlight(task.key, -1);
+            long now = clock.getAsLong();
+            long left = task.untilNanos - now;
+            if (left <= 0 || (failure == null && (!task.throughout || rules.answerEndsCleanUp()))) {
+                remove(task);
                 return;
             }
+            if (failure == null) {
+                confirm(task, now);
+            }
+            long confirmedForNanos = now - task.confirmedNanos;
+            long delayNanos = confirmedForNanos < FADE_AFTER_NANOS ? nextDelayNanos : confirmedForNanos;
             // the last attempt is made when the time is over
-            again(task, Math.min(nextDelayNanos, left), Math.min(2 * nextDelayNanos, DELAY_MAX_NANOS));
+            again(task, Math.min(delayNanos, left), Math.min(2 * nextDelayNanos, DELAY_MAX_NANOS));
         });
+    }
+
+    /** Records the first confirmation. A full backlog drops the task whose delayed request is least likely to arrive. */
+    private synchronized void confirm(Task task, long now) {
+        if (!confirmed.containsKey(task.owner) && remove(task)) {
+            task.confirmedNanos = now;
+            confirmed.put(task.owner, task);
+            if (confirmed.size() > PENDING_MAX) {
+                remove(confirmed.values().iterator().next());
+            }
+        }
     }
 
     private CompletionStage<ReleaseOutcome> release(Task task) {
@@ -122,14 +202,33 @@ final class BackgroundReleases {
         return EngineServices.ask(() -> store.release(task.key, task.owner, keepFor));
     }
 
-    private void again(Task task, long delayNanos, long nextDelayNanos) {
+    private synchronized void again(Task task, long delayNanos, long nextDelayNanos) {
+        if (find(task.owner) != task) {
+            return;
+        }
         try {
-            timer.schedule(() -> attempt(task, nextDelayNanos), delayNanos, TimeUnit.NANOSECONDS);
+            task.next = timer.schedule(() -> repeat(task, nextDelayNanos), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // the engine has been closed: the lease frees the lock
-            pending.remove(task.owner, task);
+            remove(task);
         }
     }
 
-    private record Task(LockKey key, Owner owner, long keepUntilNanos, long untilNanos, boolean throughout) {}
+    private static final class Task {
+        private final LockKey key;
+        private final Owner owner;
+        private final long keepUntilNanos;
+        private final long untilNanos;
+        private final boolean throughout;
+        private volatile long confirmedNanos = LeaseRules.NEVER;
+        private @Nullable Future<?> next;
+
+        Task(LockKey key, Owner owner, long keepUntilNanos, long untilNanos, boolean throughout) {
+            this.key = key;
+            this.owner = owner;
+            this.keepUntilNanos = keepUntilNanos;
+            this.untilNanos = untilNanos;
+            this.throughout = throughout;
+        }
+    }
 }

@@ -295,7 +295,7 @@ final class StoreAcquirer {
         current = null;
         abandoned.cancelNextAttempt();
         if (abandoned.mayBeGranted()) {
-            services.releases().repeatUntil(key, abandoned.owner, abandoned.storeEndNanos);
+            services.releases().undoUnanswered(key, abandoned.owner, abandoned.storeEndNanos);
         } else if (abandoned.queued) {
             services.releases().repeatUntilConfirmed(key, abandoned.owner, abandoned.storeEndNanos);
         }
