@@ -27,10 +27,15 @@ final class Holding {
         return handle;
     }
 
+    /** Returns whether the thread only holds the read lock, and the mode needs more. */
+    boolean isUpgrade(LockMode mode) {
+        return handle.mode() == LockMode.READ && asked == LockMode.READ && mode != LockMode.READ;
+    }
+
     /** @throws LockUpgradeException if the thread only reads, and wants to do more */
     void enter(LockMode mode) {
         handle.requireValid();
-        if (handle.mode() == LockMode.READ && asked == LockMode.READ && mode != LockMode.READ) {
+        if (isUpgrade(mode)) {
             throw new LockUpgradeException(
                     "Thread '%s' holds lock '%s' for READ and cannot upgrade it to %s; acquire it for writing from the start"
                             .formatted(Thread.currentThread().getName(), handle.key(), mode));

@@ -56,7 +56,7 @@ public final class ThreadLock implements Lock {
     /**
      * Returns whether the calling thread has locked this lock and still holds it, without asking the store. If the lock was lost, the
      * thread forgets it: it can take the lock again, and {@link #unlock()} throws {@link IllegalMonitorStateException} until it does. A transaction
-     * that keeps the lock must end first.
+     * that keeps the lock must end first. A writer also holds the read lock of its key, but a reader does not hold the write lock.
      */
     public boolean isHeldByCurrentThread() {
         Optional<Holding> held = locks.holding(key());
@@ -64,7 +64,7 @@ public final class ThreadLock implements Lock {
             return false;
         }
         if (held.get().handle().isValid()) {
-            return true;
+            return !held.get().isUpgrade(request.mode());
         }
         locks.remove(key());
         held.get().discard();
