@@ -154,8 +154,8 @@ public enum LockProblem implements Problem {
             NEVER_REJECTED,
             "lock.shedlock.DistlockLockProvider",
             "Lock '%s' has a lease of %s instead of %s, so a longer outage of the store can start a second job.",
-            "Locks on ZooKeeper end with the session: choose another store with distlock.locks.shedlock.store. Otherwise, remove"
-                    + " distlock.locks.shedlock.lease-time."),
+            "LockExtender does not lengthen the lease: raise lockAtMostFor. On ZooKeeper, change distlock.locks.shedlock.store."
+                    + " Otherwise, remove distlock.locks.shedlock.lease-time."),
 
     /**
      * An annotated method, {@code run}, {@code call} or a request with {@code AFTER_TRANSACTION} acquires a lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can miss the changes of

@@ -73,7 +73,7 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
     /**
      * Returns a provider that uses {@code lockAtMostFor} as the lease, up to 24 hours, as ShedLock's own providers do. An outage of the store
      * then starts no second job. In return, a crashed process blocks its job for up to that time after the crash. On ZooKeeper, locks still
-     * end with the session, and a warning is logged.
+     * end with the session, and {@code LockExtender} never lengthens the lease. Both cases log a warning.
      */
     public DistlockLockProvider withFullLease() {
         DistlockLockProvider full = new DistlockLockProvider(locks, timer, true);
@@ -102,14 +102,19 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
         if (tooLong && acquired.isPresent()) {
             problems.report(LockProblem.SHEDLOCK_HOLD_LIMIT, request.key(), AT_LEAST_MAX, atLeast);
         }
+        acquired.ifPresent(handle -> checkLease(handle, configuration));
+        return acquired.map(handle ->
+                new ProvidedLock(handle, configuration, timer, Duration.ZERO, longer -> checkLease(handle, longer)));
+    }
+
+    private void checkLease(LockHandle handle, LockConfiguration configuration) {
         if (hasFullLease) {
-            Duration wanted = request.leaseTime().orElseThrow();
-            acquired.flatMap(HoldLimit::grantedLease)
+            Duration wanted = lease(configuration.getLockAtMostFor());
+            HoldLimit.grantedLease(handle)
                     .filter(granted -> granted.toMillis() < wanted.toMillis())
                     .ifPresent(granted ->
-                            problems.report(LockProblem.SHEDLOCK_SHORT_LEASE, request.key(), granted, wanted));
+                            problems.report(LockProblem.SHEDLOCK_SHORT_LEASE, handle.key(), granted, wanted));
         }
-        return acquired.map(handle -> new ProvidedLock(handle, configuration, timer, Duration.ZERO));
     }
 
     /** Renewed while the job runs, so it may be much shorter than what the job is allowed to take. */

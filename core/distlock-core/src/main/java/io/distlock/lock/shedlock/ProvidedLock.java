@@ -4,6 +4,7 @@ import io.distlock.lock.LockHandle;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -19,16 +20,19 @@ final class ProvidedLock extends AbstractSimpleLock {
     private final Function<Duration, CompletableFuture<Void>> timer;
     private final CompletableFuture<Void> tooLong;
     private final CompletableFuture<Void> keptLongEnough;
+    private final Consumer<LockConfiguration> onExtended;
 
     /** @param keepFor how long this process keeps the lock taken from now on, beyond what the store does by itself */
     ProvidedLock(
             LockHandle handle,
             LockConfiguration configuration,
             Function<Duration, CompletableFuture<Void>> timer,
-            Duration keepFor) {
+            Duration keepFor,
+            Consumer<LockConfiguration> onExtended) {
         super(configuration);
         this.handle = handle;
         this.timer = timer;
+        this.onExtended = onExtended;
         this.keptLongEnough = keepFor.isZero() ? CompletableFuture.completedFuture(null) : timer.apply(keepFor);
         this.tooLong = timer.apply(configuration.getLockAtMostFor());
         tooLong.thenRun(handle::releaseAsync);
@@ -51,6 +55,7 @@ final class ProvidedLock extends AbstractSimpleLock {
         if (!handle.isValid()) {
             return Optional.empty();
         }
-        return Optional.of(new ProvidedLock(handle, longer, timer, longer.getLockAtLeastFor()));
+        onExtended.accept(longer);
+        return Optional.of(new ProvidedLock(handle, longer, timer, longer.getLockAtLeastFor(), onExtended));
     }
 }

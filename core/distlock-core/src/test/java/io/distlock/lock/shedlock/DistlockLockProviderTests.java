@@ -260,6 +260,29 @@ class DistlockLockProviderTests {
     }
 
     @Test
+    void extensionIsReportedOnlyBeyondAFullLease() {
+        Problems problems = Problems.withDefaults(true);
+        List<Problem> reported = new ArrayList<>();
+        problems.counts().observe((key, count) -> reported.add(key.problem()));
+        one.reportTo(problems);
+        Duration hour = Duration.ofHours(1);
+
+        lock(one, MINUTE)
+                .orElseThrow()
+                .extend(hour, Duration.ZERO)
+                .orElseThrow()
+                .unlock();
+        SimpleLock keptAlive = lock(one.withFullLease(), MINUTE)
+                .orElseThrow()
+                .extend(MINUTE, Duration.ZERO)
+                .orElseThrow();
+        assertThat(reported).isEmpty();
+
+        assertThat(keptAlive.extend(hour, Duration.ZERO)).isPresent();
+        assertThat(reported).containsExactly(LockProblem.SHEDLOCK_SHORT_LEASE);
+    }
+
+    @Test
     void fullLeaseOfACrashedProcessIsCappedAtADay() {
         lock(one.withFullLease(), Duration.ofHours(50)).orElseThrow();
 
