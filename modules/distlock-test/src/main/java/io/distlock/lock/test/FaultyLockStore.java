@@ -8,6 +8,7 @@ import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.ForwardingLockStore;
 import io.distlock.lock.spi.GiveUp;
+import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
 import io.distlock.lock.spi.LockStoreListener;
 import io.distlock.lock.spi.Owner;
@@ -78,7 +79,7 @@ public final class FaultyLockStore extends ForwardingLockStore {
         return held.isPresent() && end(key, held.get().lastToken());
     }
 
-    /** From now on nothing reaches the store: no step takes effect, and every answer is "unknown". Leases run on. */
+    /** Starts an outage: requests fail without an effect, including queries such as {@code isLocked}. Leases still expire. */
     public void goAway() {
         away = true;
     }
@@ -172,7 +173,26 @@ public final class FaultyLockStore extends ForwardingLockStore {
 
     @Override
     public CompletionStage<Void> ping() {
-        return away ? unknown("the store is unavailable") : super.ping();
+        return ifAvailable(super::ping);
+    }
+
+    @Override
+    public CompletionStage<Optional<LockRecord>> inspect(LockKey key) {
+        return ifAvailable(() -> super.inspect(key));
+    }
+
+    @Override
+    public CompletionStage<LockPage> list(Optional<String> cursor, int limit) {
+        return ifAvailable(() -> super.list(cursor, limit));
+    }
+
+    @Override
+    public CompletionStage<ReleaseOutcome> forceRelease(LockKey key, long expectedToken) {
+        return ifAvailable(() -> super.forceRelease(key, expectedToken));
+    }
+
+    private <T> CompletionStage<T> ifAvailable(Supplier<CompletionStage<T>> call) {
+        return away ? unknown("the store is unavailable") : call.get();
     }
 
     /** One step with whatever befalls it. */

@@ -16,6 +16,7 @@ import io.distlock.lock.test.FaultyLockStore;
 import io.distlock.lock.test.SectionLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -73,6 +74,20 @@ class AutoConfigureTestLocksTests {
 
         assertThatExceptionOfType(LockStoreException.class)
                 .isThrownBy(() -> locks.acquire(LockRequest.of("report").withWaitTime(Duration.ofMillis(100))));
+    }
+
+    @Test
+    void outageAlsoFailsQueriesAndForcedReleases() {
+        try (LockHandle held = locks.acquire(LockRequest.of("audit"))) {
+            lockStore.goAway();
+
+            assertThatExceptionOfType(LockStoreException.class).isThrownBy(() -> locks.isLocked(held.key()));
+            assertThat(lockStore.list(Optional.empty(), 1)).isCompletedExceptionally();
+            assertThat(lockStore.forceRelease(held.key(), held.fencingToken())).isCompletedExceptionally();
+            assertThat(lockStore.expireNow(held.key())).isTrue();
+            lockStore.comeBack();
+            assertThat(locks.isLocked(held.key())).isFalse();
+        }
     }
 
     @Test
