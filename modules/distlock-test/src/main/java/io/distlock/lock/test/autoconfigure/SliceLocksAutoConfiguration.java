@@ -1,0 +1,33 @@
+package io.distlock.lock.test.autoconfigure;
+
+import io.distlock.lock.LockManager;
+import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
+import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
+import io.distlock.lock.interceptor.LockManagers;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+
+/** Adds locks to a test slice that has no lock manager of its own. */
+@AutoConfiguration(after = {TestLocksAutoConfiguration.class, DistlockTransactionAutoConfiguration.class})
+@ConditionalOnClass(DistlockAutoConfiguration.class)
+@ConditionalOnProperty(name = EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, havingValue = "false")
+@ConditionalOnMissingBean({LockManager.class, LockManagers.class})
+@ImportAutoConfiguration({
+    DistlockAutoConfiguration.class,
+    DistlockAdviceAutoConfiguration.class,
+    DistlockTransactionAutoConfiguration.class
+})
+final class SliceLocksAutoConfiguration {
+
+    @Bean
+    static SliceLocksPostProcessor sliceLocksPostProcessor(Environment environment) {
+        return new SliceLocksPostProcessor(environment);
+    }
+}

@@ -1,0 +1,92 @@
+package io.distlock.lock.test.autoconfigure;
+
+import io.distlock.lock.DistributedLock;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import io.distlock.lock.autoconfigure.LockStoreFactory;
+import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
+import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
+import io.distlock.lock.test.FaultyLockStore;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.MethodMetadata;
+import org.springframework.util.ReflectionUtils;
+
+/** Adapts the locks of a slice to what conditions cannot see: a mocked manager, and stores whose beans the slice leaves out. */
+record SliceLocksPostProcessor(Environment environment) implements BeanFactoryPostProcessor {
+
+    private static final Set<String> IMPORTED = Set.of(
+            DistlockAutoConfiguration.class.getName(),
+            DistlockAdviceAutoConfiguration.class.getName(),
+            DistlockTransactionAutoConfiguration.class.getName());
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        // Only an override, such as @MockitoBean, is instantiated this early.
+        if (Stream.of(beans.getBeanNamesForType(LockManager.class, true, false)).anyMatch(beans::containsSingleton)) {
+            removeLocks(beans);
+            return;
+        }
+        for (String store : namedStores(beans)) {
+            beans.registerSingleton(
+                    store + "SliceLocks", new AbsentStore(store.strip().toLowerCase(Locale.ROOT), beans));
+        }
+    }
+
+    private static void removeLocks(ConfigurableListableBeanFactory beans) {
+        for (String name : beans.getBeanDefinitionNames()) {
+            boolean isOverride =
+                    beans.containsSingleton(name) && !(beans.getSingleton(name) instanceof BeanFactoryPostProcessor);
+            if (!isOverride && beans.getBeanDefinition(name) instanceof AnnotatedBeanDefinition bean) {
+                MethodMetadata method = bean.getFactoryMethodMetadata();
+                if (method != null && IMPORTED.contains(method.getDeclaringClassName())) {
+                    ((BeanDefinitionRegistry) beans).removeBeanDefinition(name);
+                }
+            }
+        }
+    }
+
+    private Set<String> namedStores(ConfigurableListableBeanFactory beans) {
+        Set<String> stores = new TreeSet<>(Set.of(environment.getProperty("distlock.store", "")));
+        Binder.get(environment)
+                .bind("distlock.locks", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of)
+                .forEach((key, value) -> {
+                    if (key.endsWith(".store")) {
+                        stores.add(value);
+                    }
+                });
+        for (String name : beans.getBeanDefinitionNames()) {
+            try {
+                Class<?> type = beans.getType(name, false);
+                if (type != null) {
+                    ReflectionUtils.doWithMethods(type, method -> AnnotatedElementUtils.findAllMergedAnnotations(
+                                    method, DistributedLock.class)
+                            .forEach(lock -> stores.add(environment.resolvePlaceholders(lock.store()))));
+                }
+            } catch (RuntimeException | LinkageError ignored) {
+                // The bean's class refers to an optional library that is absent.
+            }
+        }
+        stores.remove("");
+        return stores;
+    }
+
+    private record AbsentStore(String type, ConfigurableListableBeanFactory beans) implements LockStoreFactory {
+        @Override
+        public Created create() {
+            return new Created(beans.getBean(FaultyLockStore.class), () -> {});
+        }
+    }
+}

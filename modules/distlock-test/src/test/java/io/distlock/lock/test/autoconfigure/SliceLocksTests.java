@@ -1,0 +1,96 @@
+package io.distlock.lock.test.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verifyNoInteractions;
+
+import io.distlock.lock.DistributedLock;
+import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockManager;
+import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Import;
+import org.springframework.test.context.bean.override.mockito.MockitoBean;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+
+/** A slice gets locks, unless it has made its own arrangements. */
+@SpringJUnitConfig(SliceLocksTests.Slice.class)
+@OverrideAutoConfiguration(enabled = false)
+class SliceLocksTests {
+
+    private final ApplicationContextRunner slice = new ApplicationContextRunner()
+            .withUserConfiguration(Slice.class)
+            .withPropertyValues("spring.boot.enableautoconfiguration=false");
+
+    @MockitoBean
+    private LockManager mocked;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock.strict=true", "distlock.store=redis", "distlock.store=faultyLockStore"})
+    void annotatedMethodIsLocked(String property) {
+        slice.withPropertyValues(property)
+                .run(context ->
+                        assertThat(context.getBean(Job.class).isLocked()).isTrue());
+    }
+
+    @Test
+    void mockedManagerIsLeftAlone(@Autowired Job job) {
+        assertThat(job.isLocked()).isFalse();
+        verifyNoInteractions(mocked);
+    }
+
+    @Test
+    void ownManagerIsLeftAlone() {
+        slice.withBean(LockManager.class, () -> mock(LockManager.class)).run(SliceLocksTests::runsUnlocked);
+    }
+
+    @Test
+    void ownImportsAreLeftAlone() {
+        slice.withUserConfiguration(OwnImports.class).run(context -> {
+            assertThat(context).hasSingleBean(LockManager.class);
+            runsUnlocked(context);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "distlock.enabled=false",
+                "spring.autoconfigure.exclude=io.distlock.lock.autoconfigure.DistlockAutoConfiguration"
+            })
+    void locksCanBeTurnedOff(String property) {
+        slice.withPropertyValues(property).run(SliceLocksTests::runsUnlocked);
+    }
+
+    @Test
+    void starterIsOptional() {
+        slice.withClassLoader(new FilteredClassLoader("io.distlock.lock.autoconfigure"))
+                .run(SliceLocksTests::runsUnlocked);
+    }
+
+    private static void runsUnlocked(AssertableApplicationContext context) {
+        assertThat(context.getBean(Job.class).isLocked()).isFalse();
+    }
+
+    @AutoConfigureTestLocks
+    @Import(Job.class)
+    static class Slice {}
+
+    @ImportAutoConfiguration(DistlockAutoConfiguration.class)
+    static class OwnImports {}
+
+    static class Job {
+        @DistributedLock(name = "job")
+        public boolean isLocked() {
+            return LockHandle.current().isPresent();
+        }
+    }
+}
