@@ -3,6 +3,7 @@ package io.distlock.dubbo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.dubbo.LedgerApplication.Transactions;
 import java.net.SocketException;
 import java.util.HashMap;
@@ -13,11 +14,15 @@ import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.rpc.model.ModuleModel;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -58,7 +63,6 @@ class DubboMappedExceptionsIT {
         "stock,try",
         "stock,write-as-mybatis no-match-as-mybatis",
         "account,write-as-mybatis no-match",
-        "stock,call",
         "account,write",
         "account,read try",
         "account,undone"
@@ -107,6 +111,16 @@ class DubboMappedExceptionsIT {
                 .hasMessageContaining("responds on another thread");
 
         assertThat(deployment.booked(id)).isEmpty();
+    }
+
+    /** The response of a further service does not say whether its statements have matched a row. */
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void writeOfAFurtherServiceIsReported(CapturedOutput output) {
+        placeOrder(export("stock", "dubbo", "error-codes"), "call");
+
+        assertThat(deployment.booked(id)).containsExactlyInAnyOrder("order", "account");
+        assertThat(output).contains(CallProblem.MAPPED_FAILURE.tag());
     }
 
     private void assertRollsBack(Steps provider, String steps) {

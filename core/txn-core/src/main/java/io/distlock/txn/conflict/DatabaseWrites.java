@@ -3,7 +3,6 @@ package io.distlock.txn.conflict;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.Transaction;
-import io.distlock.txn.sql.SqlNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -192,17 +191,13 @@ public final class DatabaseWrites {
 
     /** Whether this process, or a service that it has called, is known to have written. */
     public boolean hasWritten() {
-        return !ofCallees.stream().allMatch(Write::isReadOnly)
+        return hasCalleeWritten()
                 || own.values().stream().anyMatch(branch -> branch.hasWritten().getAsBoolean());
     }
 
-    /** Counts the tables for which called services have reported an insert, update or delete that they have not undone. */
-    public int calleeChanges() {
-        return (int) ofCallees.stream()
-                .filter(write -> !undone.contains(describe(write.service(), write.handler())))
-                .flatMap(write -> write.names().orElse(Set.of()).stream())
-                .filter(name -> !SqlNames.withoutOperation(name).equals(name))
-                .count();
+    /** Whether a called service has reported a statement other than a plain read. It need not have changed a row. */
+    public boolean hasCalleeWritten() {
+        return !ofCallees.stream().allMatch(Write::isReadOnly);
     }
 
     /** Counts the writes that called services have reported. It only grows. */

@@ -49,7 +49,9 @@ public final class BranchProviderFilter implements Filter {
             if (response.getException() instanceof Exception thrown) {
                 throw thrown;
             }
-            WritesBeforeFailureFilter.rollBackRemainingWork(invocation);
+            if (!response.hasException()) {
+                WritesBeforeFailureFilter.checkResult(invocation);
+            }
             return !response.hasException();
         });
         if (handled.vote().isEmpty()) {

@@ -1,6 +1,8 @@
 package io.distlock.txn.dubbo;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.engine.AdoptingTransaction;
 import org.apache.dubbo.common.constants.CommonConstants;
 import org.apache.dubbo.common.extension.Activate;
 import org.apache.dubbo.rpc.Filter;
@@ -9,17 +11,17 @@ import org.apache.dubbo.rpc.Invoker;
 import org.apache.dubbo.rpc.Result;
 
 /**
- * Records that a service method threw and left writes. It is the last filter, because others can map the exception to a result. Dubbo sorts
+ * Records that a service method threw, and whether it left writes. It is the last filter, because others can map the exception to a result. Dubbo sorts
  * filters of the same order by their class names. Stateless.
  */
 @Activate(group = CommonConstants.PROVIDER, order = Integer.MAX_VALUE)
 public final class WritesBeforeFailureFilter implements Filter {
 
-    /** An attribute of an invocation that runs as a branch: a {@link Failure} that left writes, or else false. */
+    /** An attribute of an invocation that runs as a branch: a {@link Failure}, or else false. */
     static final String FAILURE = "distlock.failure";
 
     /** @param earlierWrites those of filters, such as an audit row */
-    private record Failure(Throwable thrown, int earlierWrites) {}
+    private record Failure(Throwable thrown, int earlierWrites, boolean hasLeftWrites) {}
 
     @Override
     public Result invoke(Invoker<?> invoker, Invocation invocation) {
@@ -29,18 +31,24 @@ public final class WritesBeforeFailureFilter implements Filter {
         }
         int before = call.remainingWrites();
         Result result = invoker.invoke(invocation);
-        if (result.hasException() && call.remainingWrites() > before) {
-            invocation.put(FAILURE, new Failure(result.getException(), before));
+        if (result.hasException()) {
+            invocation.put(FAILURE, new Failure(result.getException(), before, call.remainingWrites() > before));
         }
         return result;
     }
 
-    /** Makes the call vote no, unless a filter has undone the writes that its method left. */
-    static void rollBackRemainingWork(Invocation invocation) {
-        if (invocation.get(FAILURE) instanceof Failure failure) {
-            IncomingCall.current()
-                    .filter(call -> call.remainingWrites() > failure.earlierWrites())
-                    .ifPresent(call -> call.setRollbackOnly(failure.thrown()));
+    /** If a filter has mapped an exception to this result, votes no for the writes that remain. Those of a further service are uncertain. */
+    static void checkResult(Invocation invocation) {
+        IncomingCall call = IncomingCall.current().orElse(null);
+        if (call == null || !(invocation.get(FAILURE) instanceof Failure failure)) {
+            return;
+        }
+        if (failure.hasLeftWrites() && call.remainingWrites() > failure.earlierWrites()) {
+            call.setRollbackOnly(failure.thrown());
+        } else if (call.rollbackCause().isEmpty()
+                && call instanceof AdoptingTransaction adopting
+                && adopting.writes().hasCalleeWritten()) {
+            adopting.problems().reportAtCommitWithName(CallProblem.MAPPED_FAILURE);
         }
     }
 }

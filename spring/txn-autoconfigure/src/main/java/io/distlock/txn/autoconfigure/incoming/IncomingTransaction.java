@@ -218,7 +218,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     @Override
     public int remainingWrites() {
-        return ConnectionWork.current().rowChanges() + delegate.preparedOwnBranches() + writes().calleeChanges();
+        return ConnectionWork.current().rowChanges() + delegate.preparedOwnBranches();
     }
 
     @Override

@@ -26,7 +26,7 @@ public interface IncomingCall extends Transaction {
     /** Whether the caller has described the earlier writes of the transaction. Older versions and some transports do not. */
     boolean knowsEarlierWrites();
 
-    /** Counts the row changes, TCC tries and writes of further calls that a commit would keep. Call it on the thread of the call. */
+    /** Counts the row changes and TCC tries of this service that a commit would keep. Call it on the thread of the call. */
     int remainingWrites();
 
     /** Unless the result is cancelled first, dooms the call after the timeout and aborts its running statements. */
