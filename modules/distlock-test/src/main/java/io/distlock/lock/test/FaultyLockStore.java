@@ -8,7 +8,6 @@ import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.ForwardingLockStore;
 import io.distlock.lock.spi.GiveUp;
-import io.distlock.lock.spi.LockPage;
 import io.distlock.lock.spi.LockRecord;
 import io.distlock.lock.spi.LockStoreListener;
 import io.distlock.lock.spi.Owner;
@@ -79,7 +78,7 @@ public final class FaultyLockStore extends ForwardingLockStore {
         return held.isPresent() && end(key, held.get().lastToken());
     }
 
-    /** Starts an outage: requests fail without an effect, including queries such as {@code isLocked}. Leases still expire. */
+    /** Starts an outage: requests fail without an effect, including {@code isLocked}. Leases still expire, and a test can list locks or force a release. */
     public void goAway() {
         away = true;
     }
@@ -179,16 +178,6 @@ public final class FaultyLockStore extends ForwardingLockStore {
     @Override
     public CompletionStage<Optional<LockRecord>> inspect(LockKey key) {
         return ifAvailable(() -> super.inspect(key));
-    }
-
-    @Override
-    public CompletionStage<LockPage> list(Optional<String> cursor, int limit) {
-        return ifAvailable(() -> super.list(cursor, limit));
-    }
-
-    @Override
-    public CompletionStage<ReleaseOutcome> forceRelease(LockKey key, long expectedToken) {
-        return ifAvailable(() -> super.forceRelease(key, expectedToken));
     }
 
     private <T> CompletionStage<T> ifAvailable(Supplier<CompletionStage<T>> call) {

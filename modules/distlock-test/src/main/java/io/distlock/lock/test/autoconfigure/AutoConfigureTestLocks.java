@@ -28,8 +28,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * }
  * }</pre>
  *
- * <p>In a slice such as {@code @DataJpaTest}, it also adds the lock manager and enables {@code @DistributedLock}, unless the slice defines
- * or mocks a manager. Slices do not get JDBC fencing.
+ * <p>In a slice such as {@code @DataJpaTest}, it adds the lock manager and enables {@code @DistributedLock} only if the test or a bean
+ * injects a {@code LockManager} that is not mocked. Slices do not get JDBC fencing.
  *
  * <p>Time is real here, as the code under test waits for locks with its own threads. Stores that are beans of the application stay
  * what they are. All contexts of a test run have stores of their own.

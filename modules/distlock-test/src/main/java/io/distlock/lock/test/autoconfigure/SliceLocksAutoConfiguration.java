@@ -12,13 +12,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 
-/** Adds locks to a test slice that has no lock manager of its own. */
+/** Adds locks to a test slice that needs a lock manager, and has none of its own. */
 @AutoConfiguration(after = {TestLocksAutoConfiguration.class, DistlockTransactionAutoConfiguration.class})
 @ConditionalOnClass(DistlockAutoConfiguration.class)
 @ConditionalOnProperty(name = EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, havingValue = "false")
 @ConditionalOnMissingBean({LockManager.class, LockManagers.class})
+@Conditional(OnInjectedLocksCondition.class)
 @ImportAutoConfiguration({
     DistlockAutoConfiguration.class,
     DistlockAdviceAutoConfiguration.class,

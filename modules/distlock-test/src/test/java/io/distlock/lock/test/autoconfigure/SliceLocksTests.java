@@ -18,6 +18,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
@@ -26,9 +27,9 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @OverrideAutoConfiguration(enabled = false)
 class SliceLocksTests {
 
-    private final ApplicationContextRunner slice = new ApplicationContextRunner()
-            .withUserConfiguration(Slice.class)
-            .withPropertyValues("spring.boot.enableautoconfiguration=false");
+    private final ApplicationContextRunner empty =
+            new ApplicationContextRunner().withPropertyValues("spring.boot.enableautoconfiguration=false");
+    private final ApplicationContextRunner slice = empty.withUserConfiguration(Slice.class);
 
     @MockitoBean
     private LockManager mocked;
@@ -45,6 +46,11 @@ class SliceLocksTests {
     void mockedManagerIsLeftAlone(@Autowired Job job) {
         assertThat(job.isLocked()).isFalse();
         verifyNoInteractions(mocked);
+    }
+
+    @Test
+    void sliceThatInjectsNoManagerIsLeftAlone() {
+        empty.withUserConfiguration(OnlyAnnotations.class).run(SliceLocksTests::runsUnlocked);
     }
 
     @Test
@@ -81,8 +87,15 @@ class SliceLocksTests {
     }
 
     @AutoConfigureTestLocks
-    @Import(Job.class)
+    @Import({Job.class, NeedsManager.class})
     static class Slice {}
+
+    @Lazy
+    record NeedsManager(LockManager locks) {}
+
+    @AutoConfigureTestLocks
+    @Import(Job.class)
+    static class OnlyAnnotations {}
 
     @ImportAutoConfiguration(DistlockAutoConfiguration.class)
     static class OwnImports {}
