@@ -83,13 +83,7 @@ public final class LockContext {
     }
 
     Optional<LockHandle> innermostInUse() {
-        return innermost()
-                .map(last -> isInUse(last)
-                        ? last
-                        : handles().stream()
-                                .filter(LockContext::isInUse)
-                                .findFirst()
-                                .orElse(last));
+        return innermost().map(last -> Retainable.running(this, last) instanceof LockHandle running ? running : last);
     }
 
     /** All handles, the innermost first. */
@@ -151,10 +145,6 @@ public final class LockContext {
             }
             restore(remaining);
         };
-    }
-
-    private static boolean isInUse(LockHandle handle) {
-        return !(handle instanceof Retainable retainable && retainable.isRetained());
     }
 
     private boolean isEmpty() {

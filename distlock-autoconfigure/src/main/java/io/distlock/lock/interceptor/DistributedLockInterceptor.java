@@ -165,6 +165,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
 
     private @Nullable Object runHolding(LockedCall call, AnnotatedLock lock) throws Throwable {
         boolean outlastsCall = afterTransaction.isActive() && outlastsCall(call, lock);
+        LockContext before = LockContext.current();
         LockContext.Scope scope = lock.handle().bind();
         boolean deferred = false;
         try {
@@ -178,9 +179,17 @@ final class DistributedLockInterceptor implements MethodInterceptor {
                 } else {
                     lock.release();
                 }
-            } else if (lock.handle() instanceof Retainable handle) {
-                handle.markRetained();
             }
+            returnTo(before);
+        }
+    }
+
+    /** If a transaction keeps locks of the call bound, lets {@link LockHandle#current()} return the handle of its caller again. */
+    private void returnTo(LockContext before) {
+        LockContext now = LockContext.current();
+        if (now != before && afterTransaction.isActive() && now.innermost().orElse(null) instanceof Retainable last) {
+            last.setCaller(new Retainable.Caller(
+                    now, Retainable.running(before, before.innermost().orElse(null))));
         }
     }
 

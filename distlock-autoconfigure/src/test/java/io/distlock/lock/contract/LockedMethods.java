@@ -74,6 +74,9 @@ class LockedMethods {
     @DistributedLock(name = "typed", key = "#sku")
     public void neverCalled(Sku sku) {}
 
+    @DistributedLock(name = "property", key = "#sku.code")
+    public void neverCalledWithProperty(Sku sku) {}
+
     @DistributedLock(name = "text", key = "#sku.toString()")
     public void text(Sku sku, Runnable work) {
         work.run();

@@ -88,6 +88,8 @@ class WaysToLockTests {
                 "Jo.Doe@cafe",
                 "jo@example.com",
                 "f(x) [1]",
+                "Report(year=2024).pdf",
+                "[Smith, J] paper",
                 7L,
                 true,
                 UUID.randomUUID(),
@@ -135,9 +137,11 @@ class WaysToLockTests {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
     void recordIsReportedEvenIfOnlyOtherInstancesCallTheAnnotatedMethod(Way way) {
-        way.hold(inCode("typed", new Sku(id)), () -> {});
+        for (String name : List.of("typed", "property")) {
+            way.hold(inCode(name, new Sku(id)), () -> {});
 
-        shop.assertReported(LockProblem.MIXED_KEYS);
+            shop.assertReported(LockProblem.MIXED_KEYS);
+        }
     }
 
     @ParameterizedTest
@@ -213,7 +217,7 @@ class WaysToLockTests {
 
     @Test
     void resultOfCallThatOutlivesTheLockIsReported() {
-        for (Object result : List.of(new CompletableFuture<String>(), Mono.never(), Stream.empty())) {
+        for (Object result : List.of(new CompletableFuture<String>(), Mono.never())) {
             assertThat(call(result)).isSameAs(result);
 
             shop.assertReported(LockProblem.UNFINISHED_RESULT);
@@ -233,6 +237,7 @@ class WaysToLockTests {
 
         call(CompletableFuture.completedFuture("done"));
         call(CompletableFuture.completedStage("done"));
+        call(Stream.of("done"));
         shop.commit(() -> {
             call(work);
             work.complete("done");
@@ -320,13 +325,41 @@ class WaysToLockTests {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void currentHandleIsThatOfTheRunningCall(Way outer, Way inner) {
+    void currentHandleReturnsToTheCallerExceptAfterADeferredHandle(Way outer, Way inner) {
         shop.commit(() -> outer.hold(stock, () -> {
             inner.hold(
                     lock("audit", id, methods::audit),
                     () -> assertThat(current().key().name()).isEqualTo("audit"));
-            assertThat(current().key().name()).isEqualTo("stock");
+            boolean endsWithItsCall = inner != Way.HANDLE && inner != Way.THREAD_LOCK;
+            assertThat(current().key().name()).isEqualTo(endsWithItsCall ? "stock" : "audit");
         }));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANNOTATION", "RUN"})
+    void callbackAndCapturedContextOfANestedCallKeepItsHandle(Way way) {
+        List<String> seen = new ArrayList<>();
+        List<LockContext> captured = new ArrayList<>();
+
+        way.hold(
+                stock,
+                () -> shop.commit(() -> {
+                    way.hold(lock("audit", id, methods::audit), () -> {
+                        captured.add(LockContext.current());
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCommit(boolean readOnly) {
+                                seen.add(current().key().name());
+                            }
+                        });
+                    });
+                    try (LockContext.Scope worker = captured.get(0).attach()) {
+                        seen.add(current().key().name());
+                    }
+                    seen.add(current().key().name());
+                }));
+
+        assertThat(seen).containsExactly("audit", "stock", "audit");
     }
 
     @ParameterizedTest

@@ -70,7 +70,7 @@ public enum LockProblem implements Problem {
             "lock.interceptor.DistributedLockValidator",
             "Lock '%s' is requested with an object's toString() as its key, but %s gives plain values. These are different locks, so"
                     + " updates can be lost.",
-            "Pass the values to LockRequest, such as sku.code() or an enum's name()."),
+            "Pass the values to LockRequest, such as sku.code() or an enum's name(). For the attribute keys, use LockRequest.keys."),
 
     /** The action of {@code LockManager.call} returns an unfinished future or a lazy result. That work runs without the lock. */
     UNFINISHED_RESULT(

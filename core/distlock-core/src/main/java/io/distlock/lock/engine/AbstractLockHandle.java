@@ -8,6 +8,7 @@ import io.distlock.lock.ReleaseOutcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,7 @@ abstract class AbstractLockHandle implements LockHandle, Retainable {
 
     private final EngineServices services;
 
-    private volatile boolean isRetained;
+    private volatile @Nullable Caller caller;
 
     // guarded by this
     private int extensions;
@@ -57,13 +58,13 @@ abstract class AbstractLockHandle implements LockHandle, Retainable {
     }
 
     @Override
-    public final void markRetained() {
-        isRetained = true;
+    public final void setCaller(@Nullable Caller caller) {
+        this.caller = caller;
     }
 
     @Override
-    public final boolean isRetained() {
-        return isRetained;
+    public final @Nullable Caller caller() {
+        return caller;
     }
 
     /** Postpones the release until {@link #endExtension}. Returns false if the release has already begun. */

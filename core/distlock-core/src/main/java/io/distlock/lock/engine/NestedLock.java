@@ -30,7 +30,7 @@ final class NestedLock implements LockHandle, Retainable {
     private final AtomicBoolean released = new AtomicBoolean();
     private final AtomicBoolean isExtending = new AtomicBoolean();
 
-    private volatile boolean isRetained;
+    private volatile @Nullable Caller caller;
 
     NestedLock(AbstractLockHandle outermost) {
         this.outermost = outermost;
@@ -101,13 +101,13 @@ final class NestedLock implements LockHandle, Retainable {
     }
 
     @Override
-    public void markRetained() {
-        isRetained = true;
+    public void setCaller(@Nullable Caller caller) {
+        this.caller = caller;
     }
 
     @Override
-    public boolean isRetained() {
-        return isRetained;
+    public @Nullable Caller caller() {
+        return caller;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.distlock.lock.shedlock;
 
 import io.distlock.concurrent.ApplicationLoader;
+import io.distlock.diagnostics.Detail;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockHandle;
@@ -112,8 +113,8 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
             Duration wanted = lease(configuration.getLockAtMostFor());
             HoldLimit.grantedLease(handle)
                     .filter(granted -> granted.toMillis() < wanted.toMillis())
-                    .ifPresent(granted ->
-                            problems.report(LockProblem.SHEDLOCK_SHORT_LEASE, handle.key(), granted, wanted));
+                    .ifPresent(granted -> problems.report(
+                            LockProblem.SHEDLOCK_SHORT_LEASE, handle.key(), granted, new Detail(wanted)));
         }
     }
 

@@ -6,7 +6,9 @@ import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.interceptor.operation.LockOperation;
 import io.distlock.lock.interceptor.operation.ReturnKind;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.function.Supplier;
+import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
 /** Warns of a lock that ends earlier than its caller probably expects. Thread-safe. */
@@ -15,7 +17,8 @@ final class ReleaseCheck {
     private static final ClassValue<Boolean> IS_LAZY = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return ReturnKind.isLazy(type);
+            // A stream usually has its data already.
+            return ReturnKind.isLazy(type) && !BaseStream.class.isAssignableFrom(type);
         }
     };
 
@@ -43,7 +46,9 @@ final class ReleaseCheck {
 
     private static boolean isUnfinished(Object result) {
         try {
-            return result instanceof Future<?> future ? !future.isDone() : IS_LAZY.get(result.getClass());
+            return result instanceof Future<?> future
+                    ? !(future instanceof ScheduledFuture) && !future.isDone()
+                    : IS_LAZY.get(result.getClass());
         } catch (RuntimeException | LinkageError unknown) { // a minimal CompletionStage does not support isDone
             return false;
         }

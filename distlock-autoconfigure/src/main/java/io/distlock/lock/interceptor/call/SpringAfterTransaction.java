@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.concurrent.Retainable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockContext;
@@ -145,6 +146,13 @@ public final class SpringAfterTransaction implements AfterTransaction {
             }
         }
 
+        /** The callbacks of the transaction get the lock that it acquired last. */
+        void forgetCaller() {
+            if (lock.handle() instanceof Retainable handle) {
+                handle.setCaller(null);
+            }
+        }
+
         void end() {
             leave();
             release.run();
@@ -183,11 +191,13 @@ public final class SpringAfterTransaction implements AfterTransaction {
 
         @Override
         public void beforeCommit(boolean readOnly) {
+            locks.forEach(KeptLock::forgetCaller);
             locks.forEach(kept -> kept.lock.requireNotLost()); // early; the last word has LockLostTransactionListener
         }
 
         @Override
         public void beforeCompletion() {
+            locks.forEach(KeptLock::forgetCaller);
             if (!endsLater) {
                 endsLater = true;
                 TransactionSynchronizationManager.registerSynchronization(new Release());

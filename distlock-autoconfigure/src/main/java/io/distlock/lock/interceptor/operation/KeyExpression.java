@@ -71,7 +71,7 @@ public record KeyExpression(
                 expression,
                 new IdentityKeyCheck(expression.root(), expression.types()),
                 new CollectionKeyCheck(expression.root(), expression.types()),
-                new KeyForms(expression.type().toClass()));
+                new KeyForms(expression.type().toClass(), expression.root().toStringAST()));
     }
 
     /** Whether there may be values of the type that make a key; an interface may be that of an enum. */

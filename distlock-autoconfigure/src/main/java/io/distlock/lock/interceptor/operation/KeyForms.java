@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 
 /** Observes the keys of one annotation, which unwraps values where {@link LockKey#of} uses their {@code toString()}. Thread-safe. */
 final class KeyForms {
@@ -16,17 +17,18 @@ final class KeyForms {
 
     /** The encoded default text of a record, a Kotlin data or value class, an {@code Optional} or a list. */
     private static final Pattern OBJECT_TEXT =
-            Pattern.compile("(?:^|:)(?:[A-Z]\\w*+%(?:5B|28)\\w++%3D|Optional%5B|%5B[^:]*%2C%20)");
+            Pattern.compile("(?:^|:)(?:[A-Z]\\w*+%(?:5B|28)\\w++%3D|Optional%5B|%5B(?=[^:]*%2C%20))[^:]*+(?<=%5D|%29)");
 
     /** The keys that code would get for the first values, where they differ. This covers a custom {@code toString()}. */
     private final Set<LockKey> aliases = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger samples = new AtomicInteger();
-    private final boolean declaresWrapper;
+    private final boolean declaresPlainKey;
     private volatile boolean givesObjectText;
 
-    KeyForms(Class<?> declared) {
-        this.declaresWrapper = declared.isRecord()
+    KeyForms(Class<?> declared, String expression) {
+        this.declaresPlainKey = declared.isRecord()
+                || (BeanUtils.isSimpleValueType(declared) && expression.matches("#[\\w.]+"))
                 || declared == Optional.class
                 || !KotlinKeys.accessors(declared).isEmpty();
     }
@@ -50,7 +52,7 @@ final class KeyForms {
                 if (!inCode.equals(key)) {
                     aliases.add(inCode);
                 }
-            } catch (RuntimeException noText) {
+            } catch (RuntimeException | Error noText) {
                 // Code cannot use this value as a key.
             }
         }
@@ -65,7 +67,7 @@ final class KeyForms {
     }
 
     boolean isKnown() {
-        return declaresWrapper || samples.get() > 0;
+        return declaresPlainKey || samples.get() > 0;
     }
 
     boolean givesObjectText() {

@@ -21,9 +21,9 @@ public final class KeyTextCheck {
     /** Keys can come from user input, and a class loader remembers each name that it is asked for. */
     private static final int TYPES_MAX = 1_000;
 
-    private static final Pattern HASH = Pattern.compile("%40[0-9a-f]{1,8}+(?![\\w.])");
+    private static final Pattern HASH = Pattern.compile("%40[0-9a-f]{4,8}+(?![\\w.])");
     private static final Pattern IDENTITY =
-            Pattern.compile("(\\[[BCDFIJSZ]|\\[L[\\w.$]++;|(?<![\\w.$])[\\w.$]++)@[0-9a-f]");
+            Pattern.compile("(\\[[BCDFIJSZ]|\\[L[\\w.$]++;|(?<![\\w.$])[a-z0-9_.]*+[A-Z][\\w.$]*+)@[0-9a-f]");
 
     private final Map<String, List<KeyExpression>> annotations = new ConcurrentHashMap<>();
     private final Map<String, Boolean> identityTypes = new ConcurrentHashMap<>();
