@@ -26,7 +26,7 @@ public interface LockHandle extends AutoCloseable {
 
     /**
      * Returns the innermost handle that is {@linkplain LockContext bound} to the calling thread. A lock that a transaction retains after its
-     * blocking call has returned counts only if no other call is running, and in the transaction's callbacks.
+     * blocking call has returned counts only if no annotated method or action encloses that call, and in the transaction's callbacks.
      */
     static Optional<LockHandle> current() {
         return LockContext.current().innermostInUse();

@@ -170,8 +170,10 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         boolean deferred = false;
         try {
             deferred = outlastsCall && afterTransaction.register(lock, scope::close, lock::releaseAfterCompletions);
+            lock.setRunning(true);
             return work(call, lock);
         } finally {
+            lock.setRunning(false);
             if (!deferred) {
                 scope.close();
                 if (call.releasesAfterTransaction()) {
@@ -188,8 +190,9 @@ final class DistributedLockInterceptor implements MethodInterceptor {
     private void returnTo(LockContext before) {
         LockContext now = LockContext.current();
         if (now != before && afterTransaction.isActive() && now.innermost().orElse(null) instanceof Retainable last) {
+            Object caller = Retainable.running(before, before.innermost().orElse(null));
             last.setCaller(new Retainable.Caller(
-                    now, Retainable.running(before, before.innermost().orElse(null))));
+                    now, caller instanceof LockHandle handle && annotatedLocks.isRunning(handle) ? caller : null));
         }
     }
 

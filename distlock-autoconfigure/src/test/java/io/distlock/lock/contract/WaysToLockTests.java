@@ -25,6 +25,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -325,13 +326,13 @@ class WaysToLockTests {
 
     @ParameterizedTest
     @MethodSource("pairs")
-    void currentHandleReturnsToTheCallerExceptAfterADeferredHandle(Way outer, Way inner) {
+    void currentHandleReturnsToTheOuterOfTwoCalls(Way outer, Way inner) {
         shop.commit(() -> outer.hold(stock, () -> {
             inner.hold(
                     lock("audit", id, methods::audit),
                     () -> assertThat(current().key().name()).isEqualTo("audit"));
-            boolean endsWithItsCall = inner != Way.HANDLE && inner != Way.THREAD_LOCK;
-            assertThat(current().key().name()).isEqualTo(endsWithItsCall ? "stock" : "audit");
+            boolean areCalls = Set.of(Way.ANNOTATION, Way.RUN, Way.CALL).containsAll(List.of(outer, inner));
+            assertThat(current().key().name()).isEqualTo(areCalls ? "stock" : "audit");
         }));
     }
 
@@ -360,6 +361,16 @@ class WaysToLockTests {
                 }));
 
         assertThat(seen).containsExactly("audit", "stock", "audit");
+    }
+
+    @Test
+    void currentHandleNeverReturnsToACallThatHasEnded() {
+        shop.commit(() -> {
+            Way.HANDLE.hold(stock, () -> Way.RUN.hold(inCode("first", id), () -> {}));
+            Way.RUN.hold(inCode("last", id), () -> {});
+
+            assertThat(current().key().name()).isEqualTo("last");
+        });
     }
 
     @ParameterizedTest

@@ -409,7 +409,7 @@ public enum CallProblem implements Problem {
             WARN,
             "txn.dubbo.BranchProviderFilter",
             "'%s' threw an exception that a filter mapped to a result. Any writes of the services that it had called can still commit.",
-            "Check the result and throw in the consumer, or add this problem to distlock.diagnostics.reject."),
+            "Check the result and throw in the consumer. Rejecting this problem also rolls back if their statements changed no row."),
 
     /** A handler rolled back all its writes, but returned a successful response. The transaction has committed without that work. */
     UNDONE_WORK(

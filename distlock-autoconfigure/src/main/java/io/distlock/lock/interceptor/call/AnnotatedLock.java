@@ -38,6 +38,7 @@ public final class AnnotatedLock {
     private final LockUsers users = new LockUsers();
     private final PendingCompletions completions = new PendingCompletions();
 
+    private volatile boolean isRunning;
     private volatile boolean hasCommitted;
     private volatile boolean hasWritten;
     private volatile boolean hasFailed;
@@ -151,6 +152,14 @@ public final class AnnotatedLock {
             outer.addSuppressed(echo ? failure : lost);
             return outer;
         }
+    }
+
+    public void setRunning(boolean isRunning) {
+        this.isRunning = isRunning;
+    }
+
+    boolean isRunning() {
+        return isRunning;
     }
 
     /** The work has thrown an exception. */

@@ -75,6 +75,12 @@ public final class AnnotatedLocks {
         return releases;
     }
 
+    /** Whether the handle belongs to a blocking call that has not returned. */
+    public boolean isRunning(LockHandle handle) {
+        AnnotatedLock lock = byHandle.get(handle);
+        return lock != null && lock.isRunning();
+    }
+
     public boolean isEmpty() {
         return byHandle.isEmpty();
     }

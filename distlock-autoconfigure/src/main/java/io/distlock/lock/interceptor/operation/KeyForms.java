@@ -28,7 +28,8 @@ final class KeyForms {
 
     KeyForms(Class<?> declared, String expression) {
         this.declaresPlainKey = declared.isRecord()
-                || (BeanUtils.isSimpleValueType(declared) && expression.matches("#[\\w.]+"))
+                || (BeanUtils.isSimpleValueType(declared)
+                        && expression.matches(declared == String.class ? "#\\w+\\.[\\w.]+" : "#[\\w.]+"))
                 || declared == Optional.class
                 || !KotlinKeys.accessors(declared).isEmpty();
     }

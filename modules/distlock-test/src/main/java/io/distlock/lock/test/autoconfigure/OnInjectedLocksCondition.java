@@ -6,6 +6,7 @@ import io.distlock.lock.concurrent.ThreadLocks;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.lang.reflect.Parameter;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ final class OnInjectedLocksCondition implements ConfigurationCondition {
     /** The name of a singleton that exists if the test class injects a manager. */
     static final String BY_TEST = "distlockTestInjectsLocks";
 
+    private static final String STARTER = "io.distlock.lock.autoconfigure.";
     private static final Set<Class<?>> MANAGERS = Set.of(LockManager.class, ThreadLocks.class, VersionManager.class);
 
     @Override
@@ -32,16 +34,28 @@ final class OnInjectedLocksCondition implements ConfigurationCondition {
 
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        ConfigurableListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
-        return beans.containsSingleton(BY_TEST)
-                || Stream.of(beans.getBeanDefinitionNames())
-                        .anyMatch(name -> injectsLocks(() -> beans.getType(name, false)));
+        return isInjected(Objects.requireNonNull(context.getBeanFactory()));
     }
 
-    static boolean injectsLocks(Supplier<@Nullable Class<?>> bean) {
+    /** Before beans are created, a singleton is an override such as {@code @MockitoBean}. It needs no manager, or replaces one. */
+    static boolean isInjected(ConfigurableListableBeanFactory beans) {
+        boolean isMocked = MANAGERS.stream()
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                .anyMatch(beans::containsSingleton);
+        return !isMocked
+                && (beans.containsSingleton(BY_TEST)
+                        || Stream.of(beans.getBeanDefinitionNames())
+                                .filter(name -> !beans.containsSingleton(name) && !name.startsWith(STARTER))
+                                .anyMatch(name -> injectsLocks(
+                                        () -> beans.getType(name, false),
+                                        beans.getBeanDefinition(name).getFactoryMethodName() == null)));
+    }
+
+    /** @param isConstructed whether Spring calls its constructor */
+    static boolean injectsLocks(Supplier<@Nullable Class<?>> bean, boolean isConstructed) {
         try {
             for (Class<?> type = bean.get(); type != null; type = type.getSuperclass()) {
-                if (injectedTypes(type).anyMatch(MANAGERS::contains)) {
+                if (injectedTypes(type, isConstructed).anyMatch(MANAGERS::contains)) {
                     return true;
                 }
             }
@@ -51,23 +65,28 @@ final class OnInjectedLocksCondition implements ConfigurationCondition {
         }
     }
 
-    private static Stream<Class<?>> injectedTypes(Class<?> type) {
+    private static Stream<Class<?>> injectedTypes(Class<?> type, boolean isConstructed) {
         Stream<Executable> executables = Stream.concat(
-                Stream.of(type.getDeclaredConstructors()),
-                Stream.of(type.getDeclaredMethods()).filter(OnInjectedLocksCondition::mayBeRequired));
+                Stream.of(type.getDeclaredConstructors()).filter(any -> isConstructed),
+                Stream.of(type.getDeclaredMethods()).filter(OnInjectedLocksCondition::isInjectionPoint));
         return Stream.concat(
                 Stream.of(type.getDeclaredFields())
-                        .filter(OnInjectedLocksCondition::mayBeRequired)
+                        .filter(OnInjectedLocksCondition::isInjectionPoint)
                         .map(Field::getType),
-                executables.flatMap(executable -> Stream.of(executable.getParameterTypes())));
+                executables
+                        .flatMap(executable -> Stream.of(executable.getParameters()))
+                        .filter(parameter -> isRequired(parameter) && isRequired(parameter.getAnnotatedType()))
+                        .map(Parameter::getType));
     }
 
-    private static boolean mayBeRequired(AnnotatedElement member) {
-        Autowired autowired = member.getAnnotation(Autowired.class);
-        return autowired != null
-                ? autowired.required()
-                : Stream.of(member.getAnnotations())
-                        .anyMatch(annotation ->
-                                !annotation.annotationType().getSimpleName().startsWith("Mock"));
+    private static boolean isInjectionPoint(AnnotatedElement member) {
+        return member.getAnnotations().length > 0 && isRequired(member);
+    }
+
+    private static boolean isRequired(AnnotatedElement element) {
+        return Stream.of(element.getAnnotations())
+                .noneMatch(annotation -> annotation instanceof Autowired autowired
+                        ? !autowired.required()
+                        : annotation.annotationType().getSimpleName().matches("Nullable|Mock.*"));
     }
 }

@@ -30,7 +30,7 @@ final class SliceLocksContextCustomizerFactory implements ContextCustomizerFacto
     }
 
     private static boolean injectsLocks(Class<?> test) {
-        return OnInjectedLocksCondition.injectsLocks(() -> test)
+        return OnInjectedLocksCondition.injectsLocks(() -> test, true)
                 || (TestContextAnnotationUtils.searchEnclosingClass(test)
                         && injectsLocks(Objects.requireNonNull(test.getEnclosingClass())));
     }

@@ -1,7 +1,6 @@
 package io.distlock.lock.test.autoconfigure;
 
 import io.distlock.lock.DistributedLock;
-import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockStoreFactory;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
@@ -11,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -33,8 +31,7 @@ record SliceLocksPostProcessor(Environment environment) implements BeanFactoryPo
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        // Only an override, such as @MockitoBean, is instantiated this early.
-        if (Stream.of(beans.getBeanNamesForType(LockManager.class, true, false)).anyMatch(beans::containsSingleton)) {
+        if (!OnInjectedLocksCondition.isInjected(beans)) {
             removeLocks(beans);
             return;
         }

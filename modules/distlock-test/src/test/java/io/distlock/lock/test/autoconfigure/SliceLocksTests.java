@@ -8,6 +8,7 @@ import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,8 +94,10 @@ class SliceLocksTests {
     @Lazy
     record NeedsManager(LockManager locks) {}
 
+    record MayHaveManager(@Nullable LockManager locks) {}
+
     @AutoConfigureTestLocks
-    @Import(Job.class)
+    @Import({Job.class, MayHaveManager.class})
     static class OnlyAnnotations {}
 
     @ImportAutoConfiguration(DistlockAutoConfiguration.class)
