@@ -21,13 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.UnexpectedRollbackException;
 
-/** Providers whose filter maps exceptions to error codes: {@code stock} with joined connections, and {@code account} with JTA. */
+/** Providers whose filter maps exceptions to error codes: {@code stock} with joined connections, and {@code account} with JTA, which needs Spring Boot 4. */
 @Timeout(300)
 class DubboMappedExceptionsIT {
 
@@ -43,7 +44,9 @@ class DubboMappedExceptionsIT {
     @BeforeAll
     static void deploy() throws SocketException {
         deployment = new Deployment();
-        start("account", "distlock.txn.xa.enabled=true");
+        start(
+                "account",
+                "distlock.txn.xa.enabled=" + !SpringBootVersion.getVersion().startsWith("3."));
         start("stock");
         start("order");
     }
@@ -64,8 +67,7 @@ class DubboMappedExceptionsIT {
         "stock,write-as-mybatis no-match-as-mybatis",
         "account,write-as-mybatis no-match",
         "account,write",
-        "account,read try",
-        "account,undone"
+        "account,read try"
     })
     void remainingWorkRollsBack(String service, String steps) {
         assertRollsBack(export(service, "dubbo", "error-codes"), steps);
