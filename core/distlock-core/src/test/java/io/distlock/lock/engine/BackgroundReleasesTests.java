@@ -57,7 +57,7 @@ class BackgroundReleasesTests {
         fixture.store.releases.clear();
         fixture.store.toRelease = later;
 
-        fixture.pass(Duration.ofHours(48));
+        fixture.pass(Duration.ofDays(2));
 
         assertThat(fixture.store.releases.size()).isBetween(1, 12);
         fixture.requireNothingLeft();
