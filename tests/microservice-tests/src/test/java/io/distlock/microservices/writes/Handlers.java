@@ -66,14 +66,9 @@ class Handlers {
         return "OUT_OF_STOCK";
     }
 
-    /** The locking read keeps the branch, so it is prepared although its write is undone. */
     @PostMapping("/undone/{id}")
     public String undone(@PathVariable String id) {
-        jdbc.queryForList("SELECT id FROM item WHERE id = 1 FOR UPDATE");
-        local.executeWithoutResult(status -> {
-            jdbc.update(INSERT, id);
-            status.setRollbackOnly();
-        });
+        undo(INSERT, id);
         return "OUT_OF_STOCK";
     }
 
@@ -90,7 +85,7 @@ class Handlers {
 
     @PostMapping("/try-after-undone/{id}")
     public void reserveAfterOptionalWork(@PathVariable String id) {
-        var unused = undone(id);
+        undo("INSERT INTO item (id) VALUES (?)", 1);
         reservations.reserve(id);
     }
 
@@ -110,6 +105,15 @@ class Handlers {
     public void require(@PathVariable String handler, @PathVariable String id) {
         jdbc.update(INSERT, id);
         forward(environment.getRequiredProperty("callee"), handler, id);
+    }
+
+    /** The locking read keeps the branch, so it is prepared although its write is undone. */
+    private void undo(String insert, Object id) {
+        jdbc.queryForList("SELECT id FROM item WHERE id = 1 FOR UPDATE");
+        local.executeWithoutResult(status -> {
+            jdbc.update(insert, id);
+            status.setRollbackOnly();
+        });
     }
 
     @TccParticipant(name = "reservations")
