@@ -12,6 +12,7 @@ import io.distlock.generated.Options.Sql;
 import io.distlock.generated.Options.Update;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.transaction.annotation.Propagation;
 
 /** A warning or rejection that allows a difference in the steps that it is about. Any other message allows none. */
 enum Excuse {
@@ -30,7 +31,9 @@ enum Excuse {
     SHARED_ROLLBACK(JoinedProblem.SHARED_ROLLBACK),
     /** As in one enclosing transaction, the local mode cannot undo a single method. */
     FAILED_METHOD("Local transaction of .* was rolled back|already marked as rollback-only"),
-    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread");
+    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread"),
+    /** After a read-only JPA method, the local transaction is invisible to a JDBC manager that is not a bean. */
+    OWN_MANDATORY("No existing transaction found for transaction marked with propagation 'mandatory'");
 
     private final Pattern message;
 
@@ -45,7 +48,7 @@ enum Excuse {
 
     boolean isRejection() {
         return switch (this) {
-            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC -> true;
+            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC, OWN_MANDATORY -> true;
             default -> false;
         };
     }
@@ -59,7 +62,8 @@ enum Excuse {
         if (this == FAILED_METHOD && mode == Mode.LOCAL_ROLLBACK && !run.hasFailed()) {
             return true;
         }
-        boolean isOnlyLocal = this == AUTO_COMMITTED || this == FAILED_METHOD || this == JPA_AFTER_JDBC;
+        boolean isOnlyLocal =
+                this == AUTO_COMMITTED || this == FAILED_METHOD || this == JPA_AFTER_JDBC || this == OWN_MANDATORY;
         boolean hasRolledBack = run.hasFailed() || (this == SHARED_ROLLBACK && mode.rollsBack());
         return (mode.isLocal() || !isOnlyLocal)
                 && (hasRolledBack || !isRejection())
@@ -87,6 +91,7 @@ enum Excuse {
             case FAILED_METHOD ->
                 step.rollsBack() && place.position().enter(step).suspensions() == 0;
             case JPA_AFTER_JDBC -> step.hasAny(Manager.JDBC);
+            case OWN_MANDATORY -> step.hasAny(Manager.OWN_JDBC) && step.hasAny(Propagation.MANDATORY);
         };
     }
 }
