@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.dubbo.LedgerApplication.Transactions;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.net.SocketException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.rpc.model.ModuleModel;
@@ -64,6 +66,8 @@ class DubboMappedExceptionsIT {
         "stock,write undone",
         "stock,audit-before write",
         "stock,try",
+        "stock,write-returning read",
+        "account,write-returning",
         "stock,write-as-mybatis no-match-as-mybatis",
         "account,write-as-mybatis no-match",
         "account,write",
@@ -115,6 +119,22 @@ class DubboMappedExceptionsIT {
         assertThat(deployment.booked(id)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "stock,no-match-uncounted",
+        "stock,no-match-returning read",
+        "account,no-match-uncounted",
+        "account,no-match-returning"
+    })
+    void updateWithoutACountCommitsAndIsReported(String service, String steps) {
+        long before = reportsOf(service);
+
+        placeOrder(export(service, "dubbo", "error-codes"), steps);
+
+        assertThat(deployment.booked(id)).containsExactly("order");
+        assertThat(reportsOf(service)).isEqualTo(before + 1);
+    }
+
     /** The response of a further service does not say whether its statements have matched a row. */
     @Test
     @ExtendWith(OutputCaptureExtension.class)
@@ -123,6 +143,14 @@ class DubboMappedExceptionsIT {
 
         assertThat(deployment.booked(id)).containsExactlyInAnyOrder("order", "account");
         assertThat(output).contains(CallProblem.MAPPED_FAILURE.tag());
+    }
+
+    private static long reportsOf(String service) {
+        LongAdder reports = new LongAdder();
+        ApplicationProblems.of(services.get(service).getBeanFactory())
+                .counts()
+                .observe((key, count) -> reports.add(key.problem() == CallProblem.MAPPED_FAILURE ? count : 0));
+        return reports.sum();
     }
 
     private void assertRollsBack(Steps provider, String steps) {

@@ -30,6 +30,9 @@ public record FailingProvider(ApplicationContext context) implements DubboMapped
             case "lock" -> jdbc.queryForList("SELECT id FROM entry FOR UPDATE");
             case "write" -> jdbc.update("INSERT INTO entry VALUES (?)", id);
             case "no-match" -> jdbc.update(NO_MATCH);
+            case "no-match-uncounted" -> jdbc.execute(NO_MATCH);
+            case "no-match-returning" -> jdbc.queryForList(NO_MATCH + " RETURNING id");
+            case "write-returning" -> jdbc.queryForList("INSERT INTO entry VALUES (?) RETURNING id", id);
             case "no-match-as-mybatis" ->
                 jdbc.execute(NO_MATCH, (PreparedStatement update) -> update.execute() ? -1 : update.getUpdateCount());
             case "write-as-mybatis" ->

@@ -403,13 +403,13 @@ public enum CallProblem implements Problem {
             "writesTo on %s has no effect, because transactions do not propagate to other services.",
             "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
 
-    /** A Dubbo provider throws after a call that may have written, and a filter maps the exception to a result. That write can commit. */
+    /** A Dubbo provider throws after a call or statement that may have changed rows, and a filter maps the exception to a result. That write can commit. */
     MAPPED_FAILURE(
             "calls.mapped-failure",
             WARN,
             "txn.dubbo.BranchProviderFilter",
-            "'%s' threw an exception that a filter mapped to a result. Any writes of the services that it had called can still commit.",
-            "Check the result and throw in the consumer. Rejecting this problem also rolls back if their statements changed no row."),
+            "'%s' threw an exception that a filter mapped to a result. Its statements without an update count, and the writes of the services that it had called, can still commit.",
+            "Check the result and throw in the consumer. Rejecting this problem also rolls back if these changed no row."),
 
     /** A handler rolled back all its writes, but returned a successful response. The transaction has committed without that work. */
     UNDONE_WORK(

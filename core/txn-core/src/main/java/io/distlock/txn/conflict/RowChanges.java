@@ -1,5 +1,6 @@
 package io.distlock.txn.conflict;
 
+import io.distlock.txn.sql.StatementText;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.stream.IntStream;
@@ -9,45 +10,65 @@ import org.jspecify.annotations.Nullable;
 /** Counts the writing statements of a branch, except those that were rolled back or matched no row. Confined to one thread. */
 public final class RowChanges {
 
-    private final Map<Object, Integer> atSavepoints = new WeakHashMap<>();
-    private int count;
-    private boolean awaitsUpdateCount;
+    /** @param uncertain the statements whose number of rows is unknown, such as {@code UPDATE ... RETURNING} */
+    public record Count(int certain, int uncertain) {
 
-    /** Records a successful statement, with the result of its {@code execute} method. */
-    public void executed(boolean isWrite, @Nullable Object result) {
-        if (isWrite && !isZero(result)) {
-            count++;
+        public static final Count NONE = new Count(0, 0);
+
+        public Count plus(Count other) {
+            return new Count(certain + other.certain, uncertain + other.uncertain);
         }
-        awaitsUpdateCount = isWrite && Boolean.FALSE.equals(result);
     }
 
-    /** Records the update count that the application has read after {@code execute}, as MyBatis does. */
-    public void updateCountRead(@Nullable Object rows) {
-        if (awaitsUpdateCount && isZero(rows)) {
-            count--;
-        }
-        awaitsUpdateCount = false;
+    private final Map<Object, Count> atSavepoints = new WeakHashMap<>();
+    private Count count = Count.NONE;
+
+    /** The last statement, if it is a write whose number of rows is not known yet. */
+    private @Nullable StatementText uncounted;
+
+    /** Records a successful statement, which is null unless it writes, with the result of its {@code execute} method. */
+    public void executed(@Nullable StatementText write, @Nullable Object result) {
+        count = count();
+        uncounted = write;
+        updateCountRead(result);
     }
 
-    public int count() {
-        return count;
+    /** Records the update count of the last statement. MyBatis reads it after {@code execute}. */
+    public void updateCountRead(@Nullable Object result) {
+        long rows = uncounted == null ? -1 : rowsOf(result);
+        if (rows >= 0) {
+            count = count.plus(new Count(rows > 0 ? 1 : 0, 0));
+            uncounted = null;
+        }
+    }
+
+    /** A plain insert needs no update count. */
+    public Count count() {
+        return uncounted == null ? count : count.plus(uncounted.mayReadTables() ? new Count(0, 1) : new Count(1, 0));
     }
 
     void savepointSet(Object savepoint) {
-        atSavepoints.put(savepoint, count);
+        atSavepoints.put(savepoint, count());
     }
 
     void rolledBackTo(Object savepoint) {
-        count = atSavepoints.getOrDefault(savepoint, count);
+        count = atSavepoints.getOrDefault(savepoint, count());
+        uncounted = null;
     }
 
     void clear() {
-        count = 0;
+        count = Count.NONE;
+        uncounted = null;
     }
 
-    private static boolean isZero(@Nullable Object rows) {
-        return (rows instanceof Number single && single.longValue() == 0)
-                || (rows instanceof int[] batch && IntStream.of(batch).allMatch(each -> each == 0))
-                || (rows instanceof long[] large && LongStream.of(large).allMatch(each -> each == 0));
+    /** Negative if the result does not say, as with {@code SUCCESS_NO_INFO}. */
+    private static long rowsOf(@Nullable Object result) {
+        if (result instanceof int[] batch) {
+            return IntStream.of(batch).filter(rows -> rows != 0).max().orElse(0);
+        }
+        if (result instanceof long[] batch) {
+            return LongStream.of(batch).filter(rows -> rows != 0).max().orElse(0);
+        }
+        return result instanceof Number rows ? rows.longValue() : -1;
     }
 }

@@ -94,7 +94,8 @@ final class EnlistedWrites {
         if (isFirstWrite) {
             written.succeeded();
         }
-        rowChanges().executed(sql == null || read(sql).writes(), result);
+        StatementText text = sql == null ? last : read(sql);
+        rowChanges().executed(sql == null || text.writes() ? text : null, result);
         return result;
     }
 

@@ -4,6 +4,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionRolledBackException;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.LocalBranch;
@@ -138,8 +139,9 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
     }
 
     /** Counts the statements that have changed rows, and were not rolled back. */
-    public int rowChanges() {
-        return writes().mapToInt(written -> written.rowChanges().count()).sum();
+    public RowChanges.Count rowChanges() {
+        return writes().map(written -> written.rowChanges().count())
+                .reduce(RowChanges.Count.NONE, RowChanges.Count::plus);
     }
 
     /** Counts the writing statements of enlisted connections. */

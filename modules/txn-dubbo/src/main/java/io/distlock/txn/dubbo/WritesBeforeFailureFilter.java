@@ -2,6 +2,7 @@ package io.distlock.txn.dubbo;
 
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.conflict.RowChanges.Count;
 import io.distlock.txn.engine.AdoptingTransaction;
 import org.apache.dubbo.common.constants.CommonConstants;
 import org.apache.dubbo.common.extension.Activate;
@@ -20,8 +21,8 @@ public final class WritesBeforeFailureFilter implements Filter {
     /** An attribute of an invocation that runs as a branch: a {@link Failure}, or else false. */
     static final String FAILURE = "distlock.failure";
 
-    /** @param earlierWrites those of filters, such as an audit row */
-    private record Failure(Throwable thrown, int earlierWrites, boolean hasLeftWrites) {}
+    /** @param before the writes of filters, such as an audit row */
+    private record Failure(Throwable thrown, Count before, Count after) {}
 
     @Override
     public Result invoke(Invoker<?> invoker, Invocation invocation) {
@@ -29,25 +30,29 @@ public final class WritesBeforeFailureFilter implements Filter {
         if (call == null || invocation.get(FAILURE) == null) {
             return invoker.invoke(invocation);
         }
-        int before = call.remainingWrites();
+        Count before = call.remainingWrites();
         Result result = invoker.invoke(invocation);
         if (result.hasException()) {
-            invocation.put(FAILURE, new Failure(result.getException(), before, call.remainingWrites() > before));
+            invocation.put(FAILURE, new Failure(result.getException(), before, call.remainingWrites()));
         }
         return result;
     }
 
-    /** If a filter has mapped an exception to this result, votes no for the writes that remain. Those of a further service are uncertain. */
+    /** If a filter has mapped an exception to this result, votes no for the writes that remain. It only reports those that may have matched no row. */
     static void checkResult(Invocation invocation) {
         IncomingCall call = IncomingCall.current().orElse(null);
         if (call == null || !(invocation.get(FAILURE) instanceof Failure failure)) {
             return;
         }
-        if (failure.hasLeftWrites() && call.remainingWrites() > failure.earlierWrites()) {
+        Count now = call.remainingWrites();
+        if (Math.min(failure.after().certain(), now.certain())
+                > failure.before().certain()) {
             call.setRollbackOnly(failure.thrown());
         } else if (call.rollbackCause().isEmpty()
                 && call instanceof AdoptingTransaction adopting
-                && adopting.writes().hasCalleeWritten()) {
+                && (Math.min(failure.after().uncertain(), now.uncertain())
+                                > failure.before().uncertain()
+                        || adopting.writes().hasCalleeWritten())) {
             adopting.problems().reportAtCommitWithName(CallProblem.MAPPED_FAILURE);
         }
     }

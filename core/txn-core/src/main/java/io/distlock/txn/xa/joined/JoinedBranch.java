@@ -270,7 +270,7 @@ final class JoinedBranch implements StatementObserver.Branch {
             if (mayChangeData) {
                 writes.succeeded();
             }
-            writes.rowChanges().executed(mayChangeData && text.writes(), result);
+            writes.rowChanges().executed(mayChangeData && text.writes() ? text : null, result);
             return result;
         } catch (SQLException e) {
             borrowed.state().interrupted();

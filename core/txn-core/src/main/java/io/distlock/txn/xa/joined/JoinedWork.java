@@ -1,6 +1,7 @@
 package io.distlock.txn.xa.joined;
 
 import io.distlock.txn.Transaction;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.conflict.TableConflicts;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
@@ -170,10 +171,10 @@ public final class JoinedWork {
     }
 
     /** Counts the statements that have changed rows, and were not rolled back. */
-    public int rowChanges() {
+    public RowChanges.Count rowChanges() {
         return branches.values().stream()
-                .mapToInt(branch -> branch.writes().rowChanges().count())
-                .sum();
+                .map(branch -> branch.writes().rowChanges().count())
+                .reduce(RowChanges.Count.NONE, RowChanges.Count::plus);
     }
 
     /** Counts the statements that have certainly written. It only grows. */

@@ -22,6 +22,7 @@ import io.distlock.txn.autoconfigure.manager.Rejections;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.distlock.txn.conflict.DatabaseWrites;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.engine.RequiredWrites;
 import io.distlock.txn.engine.SubordinateTransaction;
@@ -217,8 +218,8 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     }
 
     @Override
-    public int remainingWrites() {
-        return ConnectionWork.current().rowChanges() + delegate.preparedOwnBranches();
+    public RowChanges.Count remainingWrites() {
+        return ConnectionWork.current().rowChanges().plus(new RowChanges.Count(delegate.preparedOwnBranches(), 0));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.JoinedPool;
@@ -250,7 +251,7 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
-    public int rowChanges() {
+    public RowChanges.Count rowChanges() {
         return work.rowChanges();
     }
 

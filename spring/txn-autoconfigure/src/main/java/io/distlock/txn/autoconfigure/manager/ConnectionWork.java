@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.conflict.RowChanges;
 import java.util.function.Predicate;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
@@ -105,8 +106,8 @@ public interface ConnectionWork extends JoinedResource {
     }
 
     /** Counts the statements that have changed rows, and were not rolled back. */
-    default int rowChanges() {
-        return 0;
+    default RowChanges.Count rowChanges() {
+        return RowChanges.Count.NONE;
     }
 
     /** Whether a call that has failed may have left work. A mode that cannot tell reads from writes counts both arguments. */

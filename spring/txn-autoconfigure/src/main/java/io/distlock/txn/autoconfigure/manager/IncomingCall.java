@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.conflict.RowChanges;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -27,7 +28,7 @@ public interface IncomingCall extends Transaction {
     boolean knowsEarlierWrites();
 
     /** Counts the row changes and TCC tries of this service that a commit would keep. Call it on the thread of the call. */
-    int remainingWrites();
+    RowChanges.Count remainingWrites();
 
     /** Unless the result is cancelled first, dooms the call after the timeout and aborts its running statements. */
     Future<?> limit(Duration timeout, String method);

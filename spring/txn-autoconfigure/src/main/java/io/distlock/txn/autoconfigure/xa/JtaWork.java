@@ -4,6 +4,7 @@ import io.distlock.diagnostics.Problems;
 import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.conflict.RowChanges;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.xa.XaTransaction;
 import java.util.Optional;
@@ -68,7 +69,7 @@ final class JtaWork implements ConnectionWork {
     }
 
     @Override
-    public int rowChanges() {
+    public RowChanges.Count rowChanges() {
         return transaction.rowChanges();
     }
 
