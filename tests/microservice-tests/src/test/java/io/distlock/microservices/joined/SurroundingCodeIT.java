@@ -23,6 +23,8 @@ import jakarta.persistence.EntityManagerFactory;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -131,6 +135,7 @@ class SurroundingCodeIT {
     Stream<DynamicTest> joinedConnections(CapturedOutput output) {
         Map<String, ThrowingConsumer<OrdinaryService>> cases = new LinkedHashMap<>();
         cases.put("Hibernate's IDs do not repeat after a rollback", this::generatedIds);
+        cases.put("ShedLock's JDBC lock survives a rollback", this::shedLock);
         cases.put("an after-commit executor keeps its actions and its thread", this::afterCommitExecutor);
 
         cases.put("a commit on a second connection is reported", this::secondConnection);
@@ -211,6 +216,20 @@ class SurroundingCodeIT {
 
         assertThat(service.jdbc.queryForObject("SELECT count(*) FROM movement", Integer.class))
                 .isEqualTo(180);
+    }
+
+    private void shedLock(OrdinaryService service) {
+        service.jdbc.execute("CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP(3) NULL,"
+                + " locked_at TIMESTAMP(3) NULL, locked_by VARCHAR(255))");
+        LockConfiguration job = new LockConfiguration(Instant.now(), "job", Duration.ofDays(1), Duration.ZERO);
+
+        rollBack(service, () -> {
+            service.insert("undone");
+            assertThat(new JdbcTemplateLockProvider(service.pool).lock(job)).isPresent();
+        });
+
+        assertThat(service.jdbc.queryForList("SELECT id FROM entry")).isEmpty();
+        assertThat(new JdbcTemplateLockProvider(service.pool).lock(job)).isEmpty();
     }
 
     private void incrementer(OrdinaryService service) {
