@@ -16,6 +16,7 @@ import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.FreePorts;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.database.XaResources;
 import java.util.List;
@@ -85,7 +86,7 @@ class MyBatisFlexIT {
 
         assertTransactionsWork();
         ledger.addAndArchive("alone");
-        assertThat(output).doesNotContain("[distlock:joined.");
+        assertThat(output).doesNotContain("[distlock:joined.", ConfigProblem.LIBRARY_INTERNALS.tag());
     }
 
     @Test

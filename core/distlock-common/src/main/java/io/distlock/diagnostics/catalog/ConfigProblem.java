@@ -122,6 +122,14 @@ public enum ConfigProblem implements Problem {
             "distlock.diagnostics.%s contains '%s', which is not a known problem and has no effect.",
             "The nearest ID is %s."),
 
+    /** A library lacks an internal member that distlock uses. The feature that the message names does not work. */
+    LIBRARY_INTERNALS(
+            "config.library-internals",
+            NEVER_REJECTED,
+            "spring.LibraryInternals",
+            "This version of %s lacks %s, which distlock needs to %s.",
+            "Upgrade distlock, or use a version of the library that has this member."),
+
     /** An entry of {@code distlock.diagnostics} selects an action that its problem cannot have. It has no effect. */
     FIXED_ACTION(
             "config.fixed-action",

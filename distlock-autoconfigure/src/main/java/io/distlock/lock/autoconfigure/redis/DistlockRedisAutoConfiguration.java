@@ -3,6 +3,8 @@ package io.distlock.lock.autoconfigure.redis;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockEngines;
+import io.distlock.spring.LibraryHook;
+import io.distlock.spring.settings.ApplicationProblems;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -27,6 +29,7 @@ public final class DistlockRedisAutoConfiguration {
     @ConditionalOnMissingBean
     RedisLockStoreFactory redisLockStoreFactory(
             DistlockProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
+        LibraryHook.REDISSON_CLIENT.check(getClass().getClassLoader(), ApplicationProblems.of(beans));
         ConfiguredRedisServers configured = new ConfiguredRedisServers(beans, environment);
         ConnectionFactoryChoice factories =
                 new ConnectionFactoryChoice(properties.redis().connectionFactory(), configured, beans);

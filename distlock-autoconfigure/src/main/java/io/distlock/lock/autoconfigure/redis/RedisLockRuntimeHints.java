@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.redis;
 
+import io.distlock.spring.LibraryHook;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
@@ -13,12 +14,12 @@ final class RedisLockRuntimeHints implements RuntimeHintsRegistrar {
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         hints.resources().registerPattern("io/distlock/lock/redis/*.lua");
+        LibraryHook redisson = LibraryHook.REDISSON_CLIENT;
         hints.reflection()
                 .registerType(
                         TypeReference.of("org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory"),
                         type -> type.withField(LettuceServers.CONFIGURATION_FIELD))
-                .registerTypeIfPresent(
-                        classLoader, RedissonServers.FACTORY, type -> type.withField(RedissonServers.CLIENT_FIELD));
+                .registerTypeIfPresent(classLoader, redisson.owner, type -> type.withField(redisson.member));
         for (String config : List.of("Config", "ClusterServersConfig", "SentinelServersConfig")) {
             hints.reflection()
                     .registerTypeIfPresent(

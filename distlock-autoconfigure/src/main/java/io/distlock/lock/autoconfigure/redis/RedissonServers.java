@@ -1,6 +1,7 @@
 package io.distlock.lock.autoconfigure.redis;
 
 import io.distlock.lock.autoconfigure.LockConfigurationException;
+import io.distlock.spring.LibraryHook;
 import io.lettuce.core.SslOptions;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -31,14 +32,12 @@ import org.springframework.util.StringUtils;
 /** Reads the servers of an application that uses Redisson. */
 final class RedissonServers {
 
-    static final String FACTORY = "org.redisson.spring.data.connection.RedissonConnectionFactory";
-    static final String CLIENT_FIELD = "redisson";
-
     private RedissonServers() {}
 
     /** Empty if it is no factory of Redisson, or its servers are set up in a way that Lettuce has no word for. */
     static Optional<RedisServers> of(Object factory) {
-        Field field = ReflectionUtils.findField(factory.getClass(), CLIENT_FIELD, RedissonClient.class);
+        Field field =
+                ReflectionUtils.findField(factory.getClass(), LibraryHook.REDISSON_CLIENT.member, RedissonClient.class);
         if (field == null) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.distlock.spring.jdbc;
 
+import io.distlock.spring.LibraryHook;
 import java.lang.reflect.Modifier;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,9 +29,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class DataSourceInspection {
 
-    private static final List<String> ROUTERS = List.of(
-            "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
-            "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource");
+    private static final List<String> ROUTERS =
+            List.of(LibraryHook.SPRING_ROUTE.owner, LibraryHook.DYNAMIC_ROUTE.owner);
 
     private static final String HIKARI = "com.zaxxer.hikari.";
 

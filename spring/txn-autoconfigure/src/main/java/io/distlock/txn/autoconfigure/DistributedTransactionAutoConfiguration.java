@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.LibraryHook;
 import io.distlock.spring.ProcessName;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
@@ -11,6 +12,7 @@ import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.spi.TransactionParticipant;
 import java.time.InstantSource;
+import java.util.EnumSet;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -53,6 +55,8 @@ public final class DistributedTransactionAutoConfiguration {
             ObjectProvider<TransactionEngineCustomizer> customizers) {
         Problems problems = ApplicationProblems.of(beans);
         IncompleteSettings.check(properties, environment, problems);
+        EnumSet.complementOf(EnumSet.of(LibraryHook.REDISSON_CLIENT))
+                .forEach(hook -> hook.check(getClass().getClassLoader(), problems));
         return new TransactionEngines(
                 new EngineAssembly(
                         new DecisionLogs(properties.log().type(), beans, factories),

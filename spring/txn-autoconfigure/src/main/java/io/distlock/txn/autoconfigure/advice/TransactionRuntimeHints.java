@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.advice;
 
+import io.distlock.spring.LibraryHook;
 import io.distlock.txn.DistributedTransaction;
 import java.sql.CallableStatement;
 import java.sql.DatabaseMetaData;
@@ -33,9 +34,8 @@ final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
             "io.distlock.txn.log.DecisionCodec$HeuristicForm");
 
     /** Their protected methods reveal the current route. */
-    private static final List<String> ROUTERS = List.of(
-            "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
-            "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource");
+    private static final List<String> ROUTERS =
+            List.of(LibraryHook.SPRING_ROUTE.owner, LibraryHook.DYNAMIC_ROUTE.owner);
 
     /** Under JTA, the type of these proxies is chosen at run time. */
     private static final List<Class<?>> JDBC_OBJECTS = List.of(

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.jdbc.DatabaseLocation;
+import io.distlock.spring.LibraryHook;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,7 +15,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The target that a routing {@code DataSource} selected when a local transaction began. Confined to one thread. */
@@ -23,12 +23,9 @@ public final class Route {
     private static final Logger log = LoggerFactory.getLogger(Route.class);
 
     /** The protected methods with which the routers on the class path select a target. */
-    private static final List<Method> SELECTORS = Stream.of(
-                    selector(
-                            "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
-                            "determineTargetDataSource"),
-                    selector("com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource", "determineDataSource"))
-            .flatMap(Optional::stream)
+    private static final List<Method> SELECTORS = Stream.of(LibraryHook.SPRING_ROUTE, LibraryHook.DYNAMIC_ROUTE)
+            .flatMap(hook -> hook.method(Route.class.getClassLoader()).stream())
+            .filter(Method::trySetAccessible)
             .toList();
 
     private static final int DEPTH_MAX = 10;
@@ -145,13 +142,5 @@ public final class Route {
             }
         }
         return null;
-    }
-
-    private static Optional<Method> selector(String router, String method) {
-        ClassLoader loader = Route.class.getClassLoader();
-        return ClassUtils.isPresent(router, loader)
-                ? Optional.ofNullable(ReflectionUtils.findMethod(ClassUtils.resolveClassName(router, loader), method))
-                        .filter(Method::trySetAccessible)
-                : Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.diagnostics.catalog.JoinedProblem;
+import io.distlock.spring.LibraryHook;
 import io.distlock.spring.LibraryInternals;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.txn.autoconfigure.database.Route;
@@ -40,9 +41,6 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         boolean isExempt(DataSource target);
     }
 
-    private static final String DYNAMIC_ROUTER = "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource";
-    private static final String DYNAMIC_TRANSACTIONS = "com.baomidou.dynamic.datasource.tx.TransactionContext";
-
     private static final String RESOLVED = "resolvedDataSources";
     private static final String RESOLVED_DEFAULT = "resolvedDefaultDataSource";
 
@@ -66,12 +64,11 @@ final class JoinedRouter implements DataSourceProxies.Connections {
         Class<?> connecting = ClassUtils.getMethod(router.getClass(), "getConnection", new Class<?>[0])
                 .getDeclaringClass();
         this.preparesConnections = connecting != AbstractRoutingDataSource.class
-                && !connecting.getName().equals(DYNAMIC_ROUTER);
+                && !connecting.getName().equals(LibraryHook.DYNAMIC_ROUTE.owner);
         ClassLoader loader = router.getClass().getClassLoader();
         this.dynamicTransaction = router instanceof AbstractRoutingDataSource
-                        || !ClassUtils.isPresent(DYNAMIC_TRANSACTIONS, loader)
                 ? null
-                : ClassUtils.getMethodIfAvailable(ClassUtils.resolveClassName(DYNAMIC_TRANSACTIONS, loader), "getXID");
+                : LibraryHook.DYNAMIC_TRANSACTION.method(loader).orElse(null);
     }
 
     static LibraryInternals internals() {

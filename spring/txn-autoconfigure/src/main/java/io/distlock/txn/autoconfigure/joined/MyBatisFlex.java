@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.spring.LibraryHook;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
@@ -11,7 +12,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.objenesis.SpringObjenesis;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -20,11 +20,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class MyBatisFlex {
 
-    private static final String DATA_SOURCE = "com.mybatisflex.core.datasource.FlexDataSource";
-    private static final String CONTEXT = "com.mybatisflex.core.transaction.TransactionContext";
-    private static final @Nullable Method GET_XID = ClassUtils.isPresent(CONTEXT, null)
-            ? ClassUtils.getStaticMethod(ClassUtils.resolveClassName(CONTEXT, null), "getXID")
-            : null;
+    private static final @Nullable Method GET_XID =
+            LibraryHook.FLEX_TRANSACTION.method(null).orElse(null);
 
     private static final SpringObjenesis OBJENESIS = new SpringObjenesis();
 
@@ -35,7 +32,7 @@ final class MyBatisFlex {
     }
 
     static boolean isDataSource(DataSource dataSource) {
-        return !AopUtils.isAopProxy(dataSource) && inherits(dataSource.getClass(), DATA_SOURCE);
+        return !AopUtils.isAopProxy(dataSource) && inherits(dataSource.getClass(), LibraryHook.FLEX_DATA_SOURCE.owner);
     }
 
     /** Whether this thread is in a transaction of the library. Spring does not know those of {@code Db.tx}. */
@@ -81,11 +78,11 @@ final class MyBatisFlex {
 
     /** False for a subclass that selects targets itself, and could ignore {@link #withTarget}. */
     static boolean hasStandardSelection(DataSource flex) {
-        return selectorOf(flex).getDeclaringClass().getName().equals(DATA_SOURCE);
+        return selectorOf(flex).getDeclaringClass().getName().equals(LibraryHook.FLEX_DATA_SOURCE.owner);
     }
 
     private static Method selectorOf(DataSource flex) {
-        return Objects.requireNonNull(ReflectionUtils.findMethod(flex.getClass(), "getDataSource"));
+        return Objects.requireNonNull(ReflectionUtils.findMethod(flex.getClass(), LibraryHook.FLEX_DATA_SOURCE.member));
     }
 
     private static boolean inherits(@Nullable Class<?> type, String name) {
