@@ -157,6 +157,50 @@ class AcceptorTests {
         assertThat(state).isPresent();
     }
 
+    @Test
+    void olderTombstoneIsNotForgottenForABallotThatWasOnlyPromised() {
+        accept(5, TOMBSTONE, 5);
+        prepare(7);
+
+        assertThat(ask(new Request.Forget(header(), KEY, ballot(7)))).isEqualTo(new Reply.Forgotten(1, false));
+        assertThat(state).isPresent();
+    }
+
+    @Test
+    void absentRegisterDoesNotCountAsForgottenAboveTheFloor() {
+        assertThat(ask(new Request.Forget(header(), KEY, ballot(5)))).isEqualTo(new Reply.Forgotten(1, false));
+    }
+
+    @Test
+    void fenceMustReachTheHighestEpochThatAnyRequestHasCarried() {
+        ask(new Request.Read(new Header("g", 3, "A", 1), KEY));
+        Configuration third = FIRST.without(2, 3);
+
+        assertThat(ask(new Request.Fence(header(), FIRST.without(2, 2)))).isEqualTo(new Reply.Fenced(1, FIRST));
+        assertThat(ask(new Request.Fence(header(), third))).isEqualTo(new Reply.Fenced(1, third));
+    }
+
+    @Test
+    void fenceWithTheConfigurationOfAnotherGroupIsIgnored() {
+        Configuration foreign = new Configuration("other", 2, 3, FIRST.members());
+
+        assertThat(ask(new Request.Fence(header(), foreign))).isEqualTo(new Reply.Fenced(1, FIRST));
+    }
+
+    @Test
+    void acceptMayJumpAsFarAsPrepare() {
+        assertThat(accept(Acceptor.JUMP_MAX, VALUE, Acceptor.JUMP_MAX)).isInstanceOf(Reply.Accepted.class);
+    }
+
+    @Test
+    void anySenderMayInspectButOnlyTheGroupMayListKeys() {
+        Header foreign = new Header("other", 1, "Z", 1);
+
+        assertThat(ask(new Request.Inspect(foreign))).isEqualTo(new Reply.Marked(1, mark));
+        assertThat(ask(new Request.ListKeys(foreign, ""))).isEqualTo(new Reply.Refused(1, Cause.WRONG_GROUP));
+        assertThat(ask(new Request.ListKeys(header(), ""))).isInstanceOf(Reply.Keys.class);
+    }
+
     private Reply prepare(long counter) {
         return ask(new Request.Prepare(header(), KEY, ballot(counter)));
     }
