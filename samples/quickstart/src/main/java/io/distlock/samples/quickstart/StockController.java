@@ -72,6 +72,9 @@ class StockController {
         executor.execute(() -> {
             try {
                 stock.takeStock(sku, Duration.ofSeconds(seconds));
+            } catch (InterruptedException e) {
+                log.info("Stocktaking of {} stops early", sku);
+                Thread.currentThread().interrupt();
             } catch (Exception e) {
                 log.warn("Stocktaking of {} failed: {}", sku, e.getMessage());
             }

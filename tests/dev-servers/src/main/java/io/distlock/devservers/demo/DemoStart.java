@@ -5,7 +5,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
-/** Says what a demo shows, before servers and the application take their time. A process that a demo has started ends with it. */
+/** Prints a demo's introduction before its servers start, and makes its processes stop together and quietly. */
 final class DemoStart implements ApplicationContextInitializer<ConfigurableApplicationContext>, Ordered {
 
     @Override
@@ -19,10 +19,12 @@ final class DemoStart implements ApplicationContextInitializer<ConfigurableAppli
         Long parent = environment.getProperty(DemoProcess.PARENT, Long.class);
         if (parent != null) {
             DemoProcess.endWith(parent);
+            DemoShutdown.silenceOnExit();
         }
         String introduction = environment.getProperty("demo.introduction", "");
         if (isEnabled(environment) && !introduction.isBlank()) {
             System.out.printf("%n%s%n", introduction.strip());
+            DemoShutdown.silenceOnExit();
         }
     }
 

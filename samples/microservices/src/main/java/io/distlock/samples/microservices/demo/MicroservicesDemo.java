@@ -2,6 +2,7 @@ package io.distlock.samples.microservices.demo;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.FreePorts;
+import io.distlock.devservers.demo.DemoShutdown;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class MicroservicesDemo {
         LoggingSystem logging = LoggingSystem.get(MicroservicesDemo.class.getClassLoader());
         logging.setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
         List.of("kafka", "org.apache.kafka").forEach(broker -> logging.setLogLevel(broker, LogLevel.ERROR));
+        DemoShutdown.silenceOnExit();
         System.out.println(
                 """
 
@@ -107,6 +109,7 @@ public final class MicroservicesDemo {
                 "--distlock.txn.http.targets.account.url=http://127.0.0.1:" + (firstPort + 2),
                 "--spring.cloud.openfeign.client.config.stock.url=${distlock.txn.http.targets.stock.url}",
                 "--spring.cloud.openfeign.client.config.account.url=${distlock.txn.http.targets.account.url}"));
+        settings.add("--logging.level.io.distlock=error"); // the story already explains the outage
         settings.addAll(List.of(more));
         return new Instance(service, port, server.jdbcUrl(service.database()), settings);
     }

@@ -1,6 +1,8 @@
 package io.distlock.samples.microservices.demo;
 
 import io.distlock.txn.messaging.TransactionalMessages;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,7 +26,14 @@ final class OrderTopic implements AutoCloseable {
     private final EmbeddedKafkaBroker broker = new EmbeddedKafkaKraftBroker(1, 1, PARTITION.topic());
 
     OrderTopic() {
-        broker.adminTimeout(ADMIN_TIMEOUT_SECONDS).afterPropertiesSet();
+        // Kafka prints its metadata to standard output while it formats its storage.
+        PrintStream console = System.out;
+        System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+        try {
+            broker.adminTimeout(ADMIN_TIMEOUT_SECONDS).afterPropertiesSet();
+        } finally {
+            System.setOut(console);
+        }
     }
 
     String bootstrapServers() {

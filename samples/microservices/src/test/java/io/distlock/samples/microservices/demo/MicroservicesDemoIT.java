@@ -19,6 +19,7 @@ class MicroservicesDemoIT {
         MicroservicesDemo.main(new String[0]);
 
         assertThat(console.getOut())
+                .doesNotContain("BootstrapMetadata")
                 .containsPattern("Commit: .* HTTP 200 +1 +8 +70 +0")
                 .containsPattern("Rollback: .* HTTP 409 +1 +8 +70 +0")
                 .containsPattern("Crash: .* no response +2 +8 +70 +2")
