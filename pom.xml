@@ -72,8 +72,8 @@
     <publisher.url/>
     <publisher.scm/>
 
-    <!-- modules without public API set it to "package": Maven Central wants Javadoc of them too, and takes an empty jar -->
-    <empty-javadoc.phase>none</empty-javadoc.phase>
+    <!-- differs for each jar, so that merging jars causes no duplicate entry and replaces no other license -->
+    <license.folder>META-INF/licenses/${project.artifactId}</license.folder>
 
     <!-- builds of applications that have nothing but a starter; CI runs them -->
     <invoker.skip>true</invoker.skip>
@@ -417,6 +417,9 @@
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.3.1</version>
+          <configuration>
+            <propertiesEncoding>ISO-8859-1</propertiesEncoding>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -490,6 +493,10 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <!-- set by .mvn/console.bsh -->
+              <disable>${test.totals-only}</disable>
+            </statelessTestsetInfoReporter>
             <argLine>${test.jvm} ${test.settings}</argLine>
             <skip>${test.skip}</skip>
             <groups>${test.groups}</groups>
@@ -506,6 +513,10 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${it.fork-count}</forkCount>
+            <statelessTestsetInfoReporter>
+              <!-- set by .mvn/console.bsh -->
+              <disable>${test.totals-only}</disable>
+            </statelessTestsetInfoReporter>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
             <!-- begins with what is in the upper package, as the longest of distlock-autoconfigure is: forks end together -->
@@ -521,6 +532,7 @@
               <manifestEntries>
                 <Automatic-Module-Name>${automatic.module.name}</Automatic-Module-Name>
                 <Implementation-Version>${project.version}</Implementation-Version>
+                <Build-Revision>${build.commit}</Build-Revision>
               </manifestEntries>
             </archive>
           </configuration>
@@ -537,6 +549,11 @@
           <configuration>
             <!-- Maven Central requires sources even of the starters that have none -->
             <forceCreation>true</forceCreation>
+            <archive>
+              <manifestEntries>
+                <Build-Revision>${build.commit}</Build-Revision>
+              </manifestEntries>
+            </archive>
           </configuration>
           <executions>
             <execution>
@@ -552,6 +569,11 @@
           <configuration>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
+            <archive>
+              <manifestEntries>
+                <Build-Revision>${build.commit}</Build-Revision>
+              </manifestEntries>
+            </archive>
             <!-- on the module path, Tomcat and the Servlet API would export the same packages -->
             <legacyMode>true</legacyMode>
             <!-- the packages whose description says "Internal:", without their subpackages; PublishedModulesTests checks the list -->
@@ -601,6 +623,18 @@
               <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
             </additionalJOptions>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-invoker-plugin</artifactId>
@@ -657,6 +691,51 @@
                   <version>[17,)</version>
                 </requireJavaVersion>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <?m2e ignore?>
+            <id>console</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>bsh-property</goal>
+            </goals>
+            <configuration>
+              <source>this.interpreter.source(project.getBasedir() + "/.mvn/console.bsh");</source>
+            </configuration>
+          </execution>
+          <execution>
+            <id>commit-and-license</id>
+            <goals>
+              <goal>bsh-property</goal>
+              <goal>add-resource</goal>
+            </goals>
+            <configuration>
+              <!-- a project that inherits from the published POM has no root folder, and gets neither -->
+              <source>
+                parent = project;
+                while (parent.getParent() != null) parent = parent.getParent();
+                root = parent.getBasedir();
+                if (root != null) {
+                  project.getProperties().setProperty("build.root", root.getPath());
+                  this.interpreter.source(root + "/.mvn/commit.bsh");
+                }
+              </source>
+              <resources>
+                <resource>
+                  <directory>${build.root}/.</directory>
+                  <includes>
+                    <include>LICENSE</include>
+                  </includes>
+                  <targetPath>${license.folder}</targetPath>
+                </resource>
+              </resources>
             </configuration>
           </execution>
         </executions>
@@ -812,6 +891,18 @@
       </build>
     </profile>
     <profile>
+      <!-- attaches an SBOM to each module, for a company's repository -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- what Maven Central asks for; docs/contributing/releasing.md has the commands. After the profile "published", whose build it completes -->
       <id>release</id>
       <build>
@@ -868,17 +959,22 @@
             <artifactId>maven-source-plugin</artifactId>
           </plugin>
           <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
+            <!-- this also gives modules without public API the Javadoc jar that Maven Central requires -->
+            <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
-                <id>empty-javadoc</id>
-                <phase>${empty-javadoc.phase}</phase>
+                <id>javadoc-license</id>
+                <phase>prepare-package</phase>
                 <goals>
-                  <goal>jar</goal>
+                  <goal>copy-resources</goal>
                 </goals>
                 <configuration>
-                  <classifier>javadoc</classifier>
-                  <classesDirectory>${project.build.directory}/no-javadoc</classesDirectory>
+                  <outputDirectory>${project.build.directory}/reports/apidocs/${license.folder}</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${project.build.outputDirectory}/${license.folder}</directory>
+                    </resource>
+                  </resources>
                 </configuration>
               </execution>
             </executions>
@@ -896,14 +992,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>

@@ -15,7 +15,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.lock.starter</automatic.module.name>
-    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencies>

@@ -15,7 +15,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.txn.autoconfigure</automatic.module.name>
-    <empty-javadoc.phase>package</empty-javadoc.phase>
     <failsafe.useModulePath>false</failsafe.useModulePath>
     <!-- ModiTect rejects the jar of an earlier build, which already has a descriptor -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>

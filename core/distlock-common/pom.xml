@@ -16,7 +16,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.common</automatic.module.name>
-    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencies>
@@ -25,4 +24,13 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
+  </build>
 </project>

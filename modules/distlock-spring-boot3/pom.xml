@@ -16,7 +16,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.boot3</automatic.module.name>
-    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencyManagement>

@@ -16,7 +16,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.spring</automatic.module.name>
-    <empty-javadoc.phase>package</empty-javadoc.phase>
   </properties>
 
   <dependencies>
