@@ -1,5 +1,8 @@
 package io.distlock.txn;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * Makes text from outside fit for one line of a message or a log: what could begin another line, or change how a line looks, is escaped, and
  * long text is cut. Stateless.
@@ -9,6 +12,7 @@ public final class Printable {
     private static final int LENGTH_MAX = 80;
     private static final int FAILURE_LENGTH_MAX = 500;
     private static final int CAUSES_MAX = 20;
+    private static final Pattern PROBLEM_ID = Pattern.compile("\\[distlock:[a-z0-9.-]{1,80}]");
 
     private Printable() {}
 
@@ -17,7 +21,7 @@ public final class Printable {
         return of(text, LENGTH_MAX);
     }
 
-    /** At most so many characters of the text; each that is escaped becomes some more. */
+    /** Escapes the first {@code lengthMax} characters of the text, and keeps its first three problem IDs. */
     public static String of(String text, int lengthMax) {
         StringBuilder printable = new StringBuilder();
         text.codePoints().limit(lengthMax).forEach(c -> {
@@ -27,7 +31,14 @@ public final class Printable {
                 printable.appendCodePoint(c);
             }
         });
-        return text.codePointCount(0, text.length()) > lengthMax ? printable + "..." : printable.toString();
+        if (text.codePointCount(0, text.length()) > lengthMax) {
+            printable.append("...");
+            Matcher id = PROBLEM_ID.matcher(text);
+            for (int i = 0; i < 3 && id.find(); i++) {
+                printable.append(printable.indexOf(id.group()) < 0 ? " " + id.group() : "");
+            }
+        }
+        return printable.toString();
     }
 
     /** What a failure says, what the first of its causes says, and where that was thrown, unless that is inside the JDK. */

@@ -22,6 +22,24 @@ class PrintableTests {
     }
 
     @Test
+    void problemIdSurvivesEveryCut() {
+        String tag = "[distlock:calls.missing-write]";
+        String text = "a".repeat(20) + " " + tag + "; more";
+
+        for (int length = 0; length <= text.length(); length++) {
+            String cut = Printable.of(text, length);
+
+            assertThat(cut).containsOnlyOnce(tag).isEqualTo(Printable.of(cut, length));
+        }
+    }
+
+    @Test
+    void onlyThreeProblemIdsAreKept() {
+        assertThat(Printable.of("x [distlock:a.a] [distlock:a.b] [distlock:a.c] [distlock:a.d]", 1))
+                .isEqualTo("x... [distlock:a.a] [distlock:a.b] [distlock:a.c]");
+    }
+
+    @Test
     void supplementaryCharactersCountOnce() {
         String text = Character.toString(0x20000).repeat(3);
 

@@ -37,7 +37,7 @@ function situation(transaction) {
             : {urgency: ageOf(transaction) > 30 ? 2 : 0, label: 'Sending', text: 'Committed; messages are waiting for the broker.'};
     }
     if (failing) {
-        const text = `${placeOf(failing)} has not confirmed the ${isCommit(transaction) ? 'commit' : 'rollback'}: ${plain(failing.lastError)}`;
+        const text = `The ${isCommit(transaction) ? 'commit' : 'rollback'} is failing in ${placeOf(failing)}: ${plain(failing.lastError)}`;
         // A call that failed without a vote has usually not reached its service.
         const isFailedCall = !isCommit(transaction) && open.every(branch => branch.target && !branch.holdsLocks);
         return isFailedCall ? {urgency: 1, label: 'Rolling back', text} : {urgency: 3, label: 'Stuck', text};
@@ -52,7 +52,7 @@ function situation(transaction) {
     if (decision) {
         return {urgency: secondsSince(decision.recordedAt) > 30 ? 2 : 1,
             label: isCommit(transaction) ? 'Committing' : 'Rolling back',
-            text: open.length ? `Decided; ${names} ${open.length === 1 ? 'has' : 'have'} not confirmed it yet.` : 'Completed. The decision record will be removed.'};
+            text: open.length ? `Decided; waiting for ${names}.` : 'Completed. The decision record will be removed.'};
     }
     const texts = {
         active: ['Active', 'The method is still running.'],
@@ -395,7 +395,7 @@ function end(transaction, branch, decided, commits) {
     if (!decided) {
         return {kind: 'open', text: 'waiting', more};
     }
-    return {kind: branch.lastError ? 'bad' : 'open', text: 'not confirmed', more};
+    return {kind: branch.lastError ? 'bad' : 'open', text: branch.lastError ? 'failing' : branch.state === 'unconfirmed' ? 'unconfirmed' : 'pending', more};
 }
 
 transactions.detail = async id => {

@@ -169,7 +169,7 @@ class ConsoleIT {
                 call("POST", order + "/orders/table/approval");
                 page.navigate(order + "/actuator/distlock?again#transactions");
                 Locator hanging = page.getByRole(AriaRole.LISTITEM)
-                        .filter(new Locator.FilterOptions().setHasText("payment has not confirmed the commit"));
+                        .filter(new Locator.FilterOptions().setHasText("The commit is failing in payment"));
                 hanging.getByRole(AriaRole.LINK).click();
                 assertThat(dialog.getByRole(AriaRole.TABLE)).containsText("COMMIT");
                 assertThat(dialog.getByRole(AriaRole.ROWHEADER)).hasText(new Pattern[] {

@@ -400,6 +400,10 @@ final class ActionRunner {
 
     private void collect(Decision decision) {
         if (decision == Decision.COMMIT && !confirmations().allowDeletion()) {
+            transaction.details().markUnconfirmed();
+            String name = Printable.of(transaction.options().name(), Integer.MAX_VALUE);
+            Optional<String> key = transaction.details().businessKey().map(" businessKey=\"%s\""::formatted);
+            confirmations().logKept(": name=\"%s\"%s".formatted(name, key.orElse("")));
             keep();
             return;
         }

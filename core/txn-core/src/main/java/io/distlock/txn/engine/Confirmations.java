@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines whether one COMMIT decision may be deleted, for its coordinator and for recovery.
@@ -71,6 +72,12 @@ public final class Confirmations {
 
     public synchronized boolean allowDeletion() {
         return witnessed.containsAll(decision.branches());
+    }
+
+    /** Logs that the decision is kept, followed by what this process knows about the transaction. */
+    public void logKept(String details) {
+        LoggerFactory.getLogger("io.distlock.txn.outcomes")
+                .info("Transaction {} is unconfirmed, so its decision is kept{}", decision.transaction(), details);
     }
 
     /** Marks the unconfirmed branches in the log, which ends all retries. Call it only when no command is left to retry. */

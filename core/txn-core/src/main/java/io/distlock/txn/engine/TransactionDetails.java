@@ -34,6 +34,7 @@ public final class TransactionDetails {
     private volatile @Nullable Failure lastCall;
     private volatile @Nullable String exceededLimit;
     private volatile boolean isPlainRollback;
+    private volatile boolean isUnconfirmed;
 
     /** Returns the details of a transaction; empty ones if it keeps none. */
     public static TransactionDetails of(Transaction transaction) {
@@ -105,6 +106,14 @@ public final class TransactionDetails {
 
     public boolean isPlainRollback() {
         return isPlainRollback;
+    }
+
+    void markUnconfirmed() {
+        isUnconfirmed = true;
+    }
+
+    public boolean isUnconfirmed() {
+        return isUnconfirmed;
     }
 
     /** The application continues with another call, so it has handled any earlier error response. */

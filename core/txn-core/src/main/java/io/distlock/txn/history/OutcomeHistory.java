@@ -12,7 +12,9 @@ import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.RecentOutcome.Kind;
 import io.distlock.txn.history.RecentOutcome.LaterCommit;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -26,10 +28,14 @@ public final class OutcomeHistory implements TransactionListener {
 
     private static final int NAME_LENGTH_MAX = 128;
 
+    /** What the decision log does not store about a transaction. */
+    public record Title(String name, Optional<String> businessKey) {}
+
     private final String service;
     private final InstantSource clock;
     private final OutcomeLog log;
     private final RecentOutcomes recent = new RecentOutcomes();
+    private final Map<TransactionId, Title> unconfirmed = new LinkedHashMap<>(); // guarded by this
 
     /** @param service the name of this service */
     public OutcomeHistory(String service, InstantSource clock, LongSupplier nanoTime) {
@@ -44,6 +50,11 @@ public final class OutcomeHistory implements TransactionListener {
 
     public List<RecentOutcome> newestFirst() {
         return recent.newestFirst();
+    }
+
+    /** Returns the title of one of the latest unconfirmed commits of this process. */
+    public synchronized Optional<Title> unconfirmed(TransactionId id) {
+        return Optional.ofNullable(unconfirmed.get(id));
     }
 
     /** Records a transaction that could not begin on this thread. */
@@ -83,6 +94,16 @@ public final class OutcomeHistory implements TransactionListener {
     @Override
     public void completed(Transaction transaction, Outcome outcome) {
         update(transaction, outcome);
+        TransactionDetails details = TransactionDetails.of(transaction);
+        if (details.isUnconfirmed()) {
+            synchronized (this) {
+                unconfirmed.put(
+                        transaction.id(), new Title(transaction.options().name(), details.businessKey()));
+                if (unconfirmed.size() > RecentOutcomes.CAPACITY) {
+                    unconfirmed.remove(unconfirmed.keySet().iterator().next());
+                }
+            }
+        }
     }
 
     /** Its finder has logged it. */

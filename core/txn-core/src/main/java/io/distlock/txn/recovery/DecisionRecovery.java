@@ -70,7 +70,10 @@ final class DecisionRecovery {
             // Another process may have the witnesses and be about to delete the record, so the next pass counts it.
             return confirmations.allowDeletion()
                     ? CompletableFuture.completedFuture(Result.FINISHED)
-                    : confirmations.keepIn(setup.log()).thenApply(kept -> Result.OPEN);
+                    : confirmations.keepIn(setup.log()).thenApply(kept -> {
+                        confirmations.logKept("");
+                        return Result.OPEN;
+                    });
         });
     }
 

@@ -10,6 +10,7 @@ import io.distlock.txn.autoconfigure.endpoint.TransactionView.Role;
 import io.distlock.txn.engine.StoreCheck;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.engine.TransactionEngine;
+import io.distlock.txn.history.OutcomeHistory.Title;
 import io.distlock.txn.spi.TransactionParticipant;
 import io.distlock.txn.xa.XaParticipant;
 import java.util.Collection;
@@ -63,14 +64,15 @@ final class TransactionDescriptions {
                 resources.contains(branch.participant())
                         ? new Role(null, branch.participant(), null, flag(branch.isPrepared()))
                         : roleOfCall(branch, view, details)));
-        return initiator.isEmpty()
-                ? described
-                : described.with(new Origin(
-                        true,
-                        details.businessKey().orElse(null),
-                        details.localDatabase()
-                                .map(name -> localBranch(name, view))
-                                .orElse(null)));
+        Title kept = engines.history().unconfirmed(id).orElse(null);
+        if (kept != null) {
+            return described.with(
+                    kept.name(), new Origin(true, kept.businessKey().orElse(null), null));
+        }
+        Branch local =
+                details.localDatabase().map(name -> localBranch(name, view)).orElse(null);
+        Origin origin = new Origin(true, details.businessKey().orElse(null), local);
+        return initiator.isEmpty() ? described : described.with(view.name(), origin);
     }
 
     private static Role roleOfCall(Branch branch, TransactionView view, TransactionDetails details) {

@@ -23,13 +23,12 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
  * A transaction as the endpoint shows it, from what this process, its participants and the log know.
  *
  * @param log name of the log, as annotations give it
- * @param name null if it is not open in this process, as the three that follow
+ * @param name null unless it is open in this process, or one of its latest unconfirmed commits
  * @param state how far the coordinator is; {@code decided}, {@code unconfirmed}, {@code in-doubt} or {@code sending} if it is not of this process
  * @param decision null if none stands in the log
  * @param waitingFor null unless recovery cannot obtain the decision from another service or from a copied log
@@ -47,8 +46,7 @@ record TransactionView(
         @Nullable String rollbackCause,
         @Nullable String doubt,
         @Nullable WaitingFor waitingFor,
-        @JsonUnwrapped @Nullable Origin origin)
-        implements OperationResponseBody {
+        @JsonUnwrapped @Nullable Origin origin) {
 
     private static final String PREPARED = "prepared";
 
@@ -86,18 +84,8 @@ record TransactionView(
 
         static Branch of(String branch, String participant) {
             String remote = RemoteParticipant.nameOf("");
-            return new Branch(
-                    branch,
-                    participant,
-                    participant.startsWith(remote) ? participant.substring(remote.length()) : null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null);
+            String target = participant.startsWith(remote) ? participant.substring(remote.length()) : null;
+            return new Branch(branch, participant, target, null, null, null, null, null, null, null, null);
         }
 
         Branch known(@Nullable String how, @Nullable Integer times, @Nullable String failure) {
@@ -245,37 +233,12 @@ record TransactionView(
     }
 
     static TransactionView of(String log, DecisionRecord record) {
-        return new TransactionView(
-                        record.transaction().toString(),
-                        log,
-                        null,
-                        record.isUnconfirmed() ? UNCONFIRMED : "decided",
-                        null,
-                        null,
-                        List.of(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null)
+        return empty(record.transaction(), log, record.isUnconfirmed() ? UNCONFIRMED : "decided", null)
                 .with(record);
     }
 
     static TransactionView of(String log, InDoubtBranch branch) {
-        return new TransactionView(
-                        branch.branch().transaction().toString(),
-                        log,
-                        null,
-                        "in-doubt",
-                        null,
-                        null,
-                        List.of(),
-                        null,
-                        null,
-                        null,
-                        null,
-                        null)
-                .with(branch);
+        return empty(branch.branch().transaction(), log, "in-doubt", null).with(branch);
     }
 
     /** With the decision, and with those of its branches that were not known. */
@@ -317,10 +280,8 @@ record TransactionView(
     }
 
     static TransactionView of(String log, PendingMessages.Pending messages) {
-        String id = messages.branch().transaction().toString();
         Duration age = messages.age().truncatedTo(ChronoUnit.MILLIS);
-        return new TransactionView(id, log, null, SENDING, null, age, List.of(), null, null, null, null, null)
-                .with(messages);
+        return empty(messages.branch().transaction(), log, SENDING, age).with(messages);
     }
 
     /** With a branch that has committed, but whose messages the broker does not have yet. */
@@ -354,9 +315,9 @@ record TransactionView(
                 origin);
     }
 
-    TransactionView with(Origin known) {
+    TransactionView with(@Nullable String knownName, Origin known) {
         return new TransactionView(
-                id, log, name, state, since, age, branches, decision, rollbackCause, doubt, waitingFor, known);
+                id, log, knownName, state, since, age, branches, decision, rollbackCause, doubt, waitingFor, known);
     }
 
     @Nullable
@@ -382,6 +343,10 @@ record TransactionView(
     /** Whether branches are prepared, and neither a coordinator in this process nor a decision is known. */
     boolean lacksDecision() {
         return state.equals("in-doubt") && decision == null;
+    }
+
+    private static TransactionView empty(TransactionId id, String log, String state, @Nullable Duration age) {
+        return new TransactionView(id.toString(), log, null, state, null, age, List.of(), null, null, null, null, null);
     }
 
     private boolean knows(String branch) {

@@ -29,9 +29,11 @@ import io.distlock.txn.autoconfigure.observe.DistributedTransactionMetricsAutoCo
 import io.distlock.txn.autoconfigure.observe.DistributedTransactionObservationAutoConfiguration;
 import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.TransactionDetails;
+import io.distlock.txn.engine.UnconfirmedException;
 import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.remote.RemoteCallException;
 import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.HeuristicException;
 import io.distlock.txn.spi.InDoubtBranch;
 import io.distlock.txn.spi.OnePhaseParticipant;
@@ -52,6 +54,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -411,6 +414,81 @@ class RecentOutcomesTests {
                     stock.commitFailure = null;
                     await().atMost(TestTimeout.LIMIT).until(() -> age.value() == 0);
                 });
+    }
+
+    @Test
+    void longCauseKeepsItsProblemId(CapturedOutput output) {
+        runner.run(context -> {
+            decline(context, "long", "x".repeat(2000) + " [distlock:calls.missing-write]");
+
+            assertThat(list(context, "calls.missing-write").recent()).hasSize(1);
+            assertThat(output).contains("x... [distlock:calls.missing-write]");
+        });
+    }
+
+    @Test
+    void keptDecisionIsFoundByItsBusinessKey(CapturedOutput output) {
+        runner.run(context -> {
+            TransactionId id = placeUnconfirmed(context, "order-17");
+
+            await().atMost(TestTimeout.LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(list(context, "").transactions()).anyMatch(TransactionView::isUnconfirmed));
+            assertThat(list(context, "order-17").transactions())
+                    .extracting(TransactionView::name)
+                    .containsExactly("place");
+            assertThat(output)
+                    .containsOnlyOnce(
+                            id + " is unconfirmed, so its decision is kept: name=\"place\" businessKey=\"order-17\"");
+        });
+    }
+
+    @Test
+    void recoveryLogsTheDecisionThatItKeeps(CapturedOutput output) {
+        runner.run(context -> {
+            TransactionId own = placeUnconfirmed(context, "order-17");
+            TransactionId id = new TransactionId(own.log(), own.incarnation(), 99);
+            var engine = context.getBean(TransactionEngines.class).engine("");
+            var decision = DecisionRecord.commit(id, List.of(new BranchId(id, "1", "stock")), "shop", Instant.EPOCH);
+            engine.log().commit(decision).toCompletableFuture().join();
+
+            await().atMost(TestTimeout.LIMIT).until(() -> {
+                engine.recovery().pass().toCompletableFuture().join();
+                return engine.recovery().unconfirmedDecisions() == 2;
+            });
+
+            assertThat(output).containsOnlyOnce(id + " is unconfirmed");
+        });
+    }
+
+    @Test
+    void onlyTheLatestKeptDecisionsHaveATitle() {
+        ((Logger) LoggerFactory.getLogger("io.distlock.txn.outcomes")).setLevel(Level.WARN);
+        runner.withPropertyValues("distlock.txn.completion-timeout=" + TestTimeout.LIMIT)
+                .run(context -> {
+                    List<TransactionId> ids = IntStream.range(0, 1001)
+                            .mapToObj(i -> placeUnconfirmed(context, "order-" + i))
+                            .toList();
+
+                    var history = context.getBean(TransactionEngines.class).history();
+                    assertThat(ids)
+                            .filteredOn(id -> history.unconfirmed(id).isEmpty())
+                            .containsExactly(ids.get(0));
+                });
+    }
+
+    private TransactionId placeUnconfirmed(ApplicationContext context, String key) {
+        AtomicReference<TransactionId> id = new AtomicReference<>();
+        context.getBean(Orders.class).place(new Order(key), () -> {
+            work(context);
+            id.set(context.getBean(TransactionCoordinator.class)
+                    .current()
+                    .orElseThrow()
+                    .id());
+            stock.commitFailure =
+                    new UnconfirmedException(new BranchId(id.get(), "1", "stock"), new IllegalStateException("absent"));
+        });
+        return id.get();
     }
 
     private void assertRollsBackAndIsListed(RuntimeException failure) {

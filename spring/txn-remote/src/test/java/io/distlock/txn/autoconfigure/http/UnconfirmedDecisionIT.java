@@ -84,6 +84,7 @@ class UnconfirmedDecisionIT {
         ConfigurableApplicationContext successor = startInitiator("1s");
 
         assertShownAsUnconfirmed(kept);
+        assertThat(output).containsPattern("INFO.*" + kept + " is unconfirmed.*name=\"order\"");
         assertNoAlert(output.toString().substring(startup));
         assertOpenDecisionIsListedFirst(successor);
         assertBranchCommitsFromTheLog(kept);
@@ -103,6 +104,7 @@ class UnconfirmedDecisionIT {
         assertThat(unconfirmed(order)).isOne();
         JsonNode transaction = get(order, "transactions/" + id);
         assertThat(transaction.path("state").asString()).isEqualTo("unconfirmed");
+        assertThat(transaction.path("name").asString()).isEqualTo("order");
         assertThat(transaction.at("/branches/0/state").asString()).isEqualTo("unconfirmed");
         assertThat(transaction.required("decision").path("heuristics")).isEmpty();
     }
