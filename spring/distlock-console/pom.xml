@@ -20,6 +20,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.distlock</groupId>
+      <artifactId>distlock-spring-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
     </dependency>
@@ -32,6 +36,11 @@
       <!-- annotations on the record that is sent, which the compiler wants to see -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

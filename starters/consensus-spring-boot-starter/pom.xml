@@ -72,6 +72,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.distlock</groupId>
       <artifactId>simulation</artifactId>
       <scope>test</scope>

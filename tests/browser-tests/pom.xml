@@ -68,5 +68,10 @@
       <version>${playwright.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-gson</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

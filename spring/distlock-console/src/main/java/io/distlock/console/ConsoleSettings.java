@@ -1,6 +1,8 @@
 package io.distlock.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.gson.annotations.JsonAdapter;
+import io.distlock.spring.GsonEndpointSerializer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -13,6 +15,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param csrf null if the application's security gave none to this request
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonAdapter(GsonEndpointSerializer.class)
 record ConsoleSettings(String application, Map<String, Endpoint> endpoints, @Nullable Csrf csrf)
         implements OperationResponseBody {
 

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import com.google.gson.annotations.JsonAdapter;
+import io.distlock.spring.GsonEndpointSerializer;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
@@ -9,5 +11,6 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param outcome {@code released}; {@code not-held} if the lock has another token by now; {@code unknown} if the store did
  *     not answer
  */
+@JsonAdapter(GsonEndpointSerializer.class)
 record ForcedRelease(String store, String name, String key, long token, String reason, String outcome)
         implements OperationResponseBody {}

@@ -1,9 +1,11 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.gson.annotations.JsonAdapter;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.engine.LocalLock;
 import io.distlock.lock.spi.LockRecord;
+import io.distlock.spring.GsonEndpointSerializer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,6 +29,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param readOnly what a release by force needs; null where it is allowed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonAdapter(GsonEndpointSerializer.class)
 record LockReport(
         List<Lock> locks,
         @Nullable String nextCursor,
@@ -151,6 +154,7 @@ record LockReport(
      * @param readOnly what a release by force needs; null in lists, and where it is allowed
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @JsonAdapter(GsonEndpointSerializer.class)
     record Lock(
             String store,
             String name,

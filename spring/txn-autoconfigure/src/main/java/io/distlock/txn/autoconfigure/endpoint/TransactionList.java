@@ -1,6 +1,8 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.gson.annotations.JsonAdapter;
+import io.distlock.spring.GsonEndpointSerializer;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param readOnly how to enable write operations; null if they are enabled
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonAdapter(GsonEndpointSerializer.class)
 record TransactionList(
         String service,
         List<TransactionView> transactions,

@@ -1,6 +1,8 @@
 package io.distlock.consensus.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.gson.annotations.JsonAdapter;
+import io.distlock.spring.GsonEndpointSerializer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
@@ -13,6 +15,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param epoch of the configuration that came out of it
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonAdapter(GsonEndpointSerializer.class)
 record GroupChange(
         String action,
         @Nullable String node,

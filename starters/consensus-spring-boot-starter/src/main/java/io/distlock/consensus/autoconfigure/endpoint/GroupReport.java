@@ -1,12 +1,14 @@
 package io.distlock.consensus.autoconfigure.endpoint;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.gson.annotations.JsonAdapter;
 import io.distlock.consensus.autoconfigure.ConsensusGroup;
 import io.distlock.consensus.engine.AcceptorStatus;
 import io.distlock.consensus.engine.GroupStatus;
 import io.distlock.consensus.engine.Standing;
 import io.distlock.consensus.paxos.AcceptorMark;
 import io.distlock.consensus.paxos.Configuration;
+import io.distlock.spring.GsonEndpointSerializer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * @param readOnly what it needs to change the group; null where it is allowed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@JsonAdapter(GsonEndpointSerializer.class)
 record GroupReport(
         String group, @Nullable Long epoch, int quorum, boolean available, List<Node> nodes, @Nullable String readOnly)
         implements OperationResponseBody {
