@@ -7,7 +7,6 @@ import io.distlock.lock.VersionManager;
 import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.spring.EngineLifecycle;
-import io.distlock.spring.ProcessName;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -168,7 +167,7 @@ public final class LockEngines extends EngineLifecycle<RunningEngine> implements
             log.info(
                     "Locks are kept in {}; this process is {}",
                     assembly.stores().describe(stores),
-                    ProcessName.withVersion(process()));
+                    process());
         }
         for (String store : pingedAtStart) {
             requireReachable(nameOf(store));

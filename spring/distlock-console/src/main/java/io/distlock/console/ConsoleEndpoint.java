@@ -1,5 +1,6 @@
 package io.distlock.console;
 
+import io.distlock.spring.Build;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -31,7 +32,8 @@ class ConsoleEndpoint {
     /** The page, which finds its files below its own address. */
     @ReadOperation(produces = "text/html")
     WebEndpointResponse<Resource> page() {
-        return ConsoleFile.PAGE.response(ConsoleFile.PAGE.text().replace("{folder}", addresses.folder()));
+        String page = ConsoleFile.PAGE.text().replace("{build}", Build.CURRENT.description());
+        return ConsoleFile.PAGE.response(page.replace("{folder}", addresses.folder()));
     }
 
     /** A file of the page, or the {@link ConsoleSettings}. */

@@ -58,6 +58,7 @@ class ConsoleEndpointTests {
                     .hasToString("text/javascript;charset=UTF-8");
             assertThat(get(page.resolve("distlock/console.css")).getHeaders().getContentType())
                     .hasToString("text/css;charset=UTF-8");
+            assertThat(get(page).getBody()).containsPattern(">distlock \\S+, commit \\w+<");
             assertThat(get(page.resolve("distlock/settings")).getBody())
                     .isEqualTo(
                             "{\"application\":\"orders\",\"endpoints\":{\"locks\":{\"path\":\"../locks\",\"canChange\":false}}}");

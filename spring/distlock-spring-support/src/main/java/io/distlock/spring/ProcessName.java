@@ -19,12 +19,6 @@ public final class ProcessName {
                 + ProcessHandle.current().pid();
     }
 
-    /** For the log: {@code orders@host-1:4711, with distlock 1.0.0}. Only jars tell their version. */
-    public static String withVersion(String process) {
-        String version = ProcessName.class.getPackage().getImplementationVersion();
-        return version == null ? process : process + ", with distlock " + version;
-    }
-
     private static String printable(String text) {
         String ascii = text.replaceAll("[^\\x21-\\x7e]", "_");
         return ascii.length() > PART_LENGTH_MAX ? ascii.substring(0, PART_LENGTH_MAX) : ascii;

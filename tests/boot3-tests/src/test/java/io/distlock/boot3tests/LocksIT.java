@@ -139,7 +139,7 @@ class LocksIT {
 
         assertThat(context.getBean(MeterRegistry.class).getMeters())
                 .extracting(meter -> meter.getId().getName())
-                .contains("distlock.acquire", "distlock.held")
+                .contains("distlock.acquire", "distlock.held", "distlock.build.info")
                 .anyMatch(name -> name.startsWith("distlock.consensus."));
     }
 

@@ -13,7 +13,9 @@ import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -25,20 +27,22 @@ class StuckBranchIT {
 
     private static final String MARKUP = "<b>lamp</b>";
 
-    @Test
-    void branchesAreIdentifiedAndSettledAfterARestart() {
+    @ParameterizedTest
+    @ValueSource(strings = {"jackson", "gson"})
+    void branchesAreIdentifiedAndSettledAfterARestart(String mapper) {
         PlaywrightAssertions.setDefaultAssertionTimeout((double) TestTimeout.LIMIT.toMillis());
         try (PostgresServer database = PostgresServer.start();
                 Chromium chromium = new Chromium()) {
-            try (ConfigurableApplicationContext first = start(database)) {
+            try (ConfigurableApplicationContext first = start(database, mapper)) {
                 first.getBean(Orders.class).place();
             }
-            try (ConfigurableApplicationContext second = start(database)) {
+            try (ConfigurableApplicationContext second = start(database, mapper)) {
                 Page page = chromium.browser().newPage();
                 page.setDefaultTimeout((double) TestTimeout.LIMIT.toMillis());
                 page.setViewportSize(1180, 1200);
                 FormLogin.logIn(page, second);
                 page.navigate(FormLogin.addressOf(second) + "/actuator/distlock#transactions");
+                assertThat(page.locator("#build")).hasText(Pattern.compile("distlock \\S+, commit \\w+"));
                 page.locator(".transactions a").click();
 
                 Locator lamp = branch(page, MARKUP);
@@ -67,11 +71,12 @@ class StuckBranchIT {
         dialog.locator("button").click();
     }
 
-    private static ConfigurableApplicationContext start(PostgresServer database) {
+    private static ConfigurableApplicationContext start(PostgresServer database, String mapper) {
         return new SpringApplicationBuilder(Application.class)
                 .run(
                         "--spring.config.name=none", // ignores the settings of the samples
                         "--server.port=0",
+                        "--spring.http.converters.preferred-json-mapper=" + mapper,
                         "--spring.application.name=orders",
                         "--spring.datasource.url=" + database.jdbcUrl(),
                         "--spring.datasource.username=" + database.username(),

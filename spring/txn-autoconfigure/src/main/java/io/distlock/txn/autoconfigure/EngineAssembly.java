@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
 import io.distlock.diagnostics.Problems;
-import io.distlock.spring.ProcessName;
 import io.distlock.txn.engine.EngineOptions;
 import io.distlock.txn.engine.EngineRuntime;
 import io.distlock.txn.engine.EngineSetup;
@@ -134,7 +133,7 @@ final class EngineAssembly {
                 "Transactions are decided in log '{}'{}; this process is {}; {}",
                 name,
                 created.place().isEmpty() ? "" : " (" + created.place() + ")",
-                ProcessName.withVersion(process),
+                process,
                 summary);
         created.log().ping().exceptionally(failure -> {
             log.warn(
