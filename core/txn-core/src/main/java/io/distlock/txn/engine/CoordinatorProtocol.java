@@ -505,7 +505,8 @@ final class CoordinatorProtocol {
         if (state != TransactionState.UNSURE) {
             return List.of();
         }
-        return List.of(new Action.Inquire(fenced ? prepared() : unfinished(), ++decisionAttempts));
+        // A failed branch rolls back under either outcome, so its status proves nothing.
+        return List.of(new Action.Inquire(idsIn(fenced ? Progress.PREPARED : Progress.OPEN), ++decisionAttempts));
     }
 
     /**
@@ -645,7 +646,12 @@ final class CoordinatorProtocol {
         branch.progress = Progress.NOTING;
         heuristics.add(heuristic);
         state = TransactionState.ROLLING_BACK;
-        return List.of(new Action.Note(heuristic, Decision.ABORT, List.of()));
+        List<Action> actions = new ArrayList<>(List.of(new Action.Note(heuristic, Decision.ABORT, List.of())));
+        for (Branch failed : in(Progress.FAILED)) {
+            failed.attempts = 1;
+            actions.add(new Action.Rollback(failed.id, 1));
+        }
+        return actions;
     }
 
     /** The log keeps that the branch ended on its own. */
@@ -717,7 +723,7 @@ final class CoordinatorProtocol {
 
     /** Branches that wait for the decision, or to hear of it: COMMIT binds them. */
     List<BranchId> prepared() {
-        return in(Progress.PREPARED).stream().map(branch -> branch.id).toList();
+        return idsIn(Progress.PREPARED);
     }
 
     /** A response lists all services that its call left prepared; a call without one may have reached any. */
@@ -749,11 +755,8 @@ final class CoordinatorProtocol {
 
     // -- helpers
 
-    private List<BranchId> unfinished() {
-        return branches.values().stream()
-                .filter(Branch::isUnfinished)
-                .map(branch -> branch.id)
-                .toList();
+    private List<BranchId> idsIn(Progress progress) {
+        return in(progress).stream().map(branch -> branch.id).toList();
     }
 
     private List<Branch> in(Progress progress) {

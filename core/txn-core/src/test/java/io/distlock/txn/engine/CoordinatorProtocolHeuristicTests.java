@@ -8,6 +8,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Collect;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Finish;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Note;
+import io.distlock.txn.engine.CoordinatorProtocol.Action.Rollback;
 import io.distlock.txn.spi.Decision;
 import java.time.Instant;
 import java.util.List;
@@ -105,6 +106,19 @@ class CoordinatorProtocolHeuristicTests extends CoordinatorProtocolFixture {
 
         assertThat(protocol.endedOnItsOwn(heuristic)).containsExactly(new Note(heuristic, Decision.ABORT, List.of()));
         assertThat(protocol.noted(STOCK)).containsExactly(new Finish(new Outcome.Mixed(ID, false, List.of(heuristic))));
+    }
+
+    @Test
+    void hazardInOnePhaseRollsBackAFailedBranch() {
+        Heuristic heuristic = ofStock(HeuristicOutcome.HAZARD);
+        givenFailuresAreTolerated();
+        givenFailed(BILLING);
+        givenCommittingInOnePhase();
+
+        assertThat(protocol.endedOnItsOwn(heuristic)).contains(new Rollback(BILLING, 1));
+        assertThat(protocol.noted(STOCK)).isEmpty();
+        assertThat(protocol.acknowledged(BILLING))
+                .containsExactly(new Finish(new Outcome.Mixed(ID, false, List.of(heuristic))));
     }
 
     private static Heuristic ofStock(HeuristicOutcome outcome) {

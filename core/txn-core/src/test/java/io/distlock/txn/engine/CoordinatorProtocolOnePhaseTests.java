@@ -80,4 +80,14 @@ class CoordinatorProtocolOnePhaseTests extends CoordinatorProtocolFixture {
         assertThat(protocol.outcomeForgotten()).containsExactly(new Inquire(List.of(STOCK), 3));
         assertEndsAs(protocol.statusFound(STOCK, BranchStatus.COMMITTED), committed());
     }
+
+    @Test
+    void inquiryOmitsAFailedBranchBecauseItRollsBackUnderEitherOutcome() {
+        givenFailuresAreTolerated();
+        givenFailed(BILLING);
+        givenCommittingInOnePhase();
+        protocol.onlyBranchUnanswered(STOCK, failure);
+
+        assertThat(protocol.nothingFound()).containsExactly(new Inquire(List.of(STOCK), 2));
+    }
 }
