@@ -1,7 +1,10 @@
 package io.distlock.diagnostics;
 
 import java.io.Serializable;
+import java.util.List;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** A fault or risk in an application's code or settings. The enums of {@link io.distlock.diagnostics.catalog} implement it. */
 public interface Problem extends Serializable {
@@ -15,6 +18,16 @@ public interface Problem extends Serializable {
     /** What each of its messages ends with. */
     default String tag() {
         return "[distlock:%s]".formatted(id());
+    }
+
+    /** Returns the first three tags of a message, which a shortened version must keep. */
+    static List<String> tagsIn(String message) {
+        return Pattern.compile("\\[distlock:[a-z0-9.-]{1,80}]")
+                .matcher(message)
+                .results()
+                .limit(3)
+                .map(MatchResult::group)
+                .toList();
     }
 
     /** Its text, remedy and tag. The arguments fill the placeholders of the text, and then those of the remedy. */

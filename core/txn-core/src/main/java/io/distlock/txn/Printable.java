@@ -1,7 +1,6 @@
 package io.distlock.txn;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.distlock.diagnostics.Problem;
 
 /**
  * Makes text from outside fit for one line of a message or a log: what could begin another line, or change how a line looks, is escaped, and
@@ -12,7 +11,6 @@ public final class Printable {
     private static final int LENGTH_MAX = 80;
     private static final int FAILURE_LENGTH_MAX = 500;
     private static final int CAUSES_MAX = 20;
-    private static final Pattern PROBLEM_ID = Pattern.compile("\\[distlock:[a-z0-9.-]{1,80}]");
 
     private Printable() {}
 
@@ -33,10 +31,9 @@ public final class Printable {
         });
         if (text.codePointCount(0, text.length()) > lengthMax) {
             printable.append("...");
-            Matcher id = PROBLEM_ID.matcher(text);
-            for (int i = 0; i < 3 && id.find(); i++) {
-                printable.append(printable.indexOf(id.group()) < 0 ? " " + id.group() : "");
-            }
+            Problem.tagsIn(text).stream()
+                    .filter(id -> printable.indexOf(id) < 0)
+                    .forEach(id -> printable.append(" ").append(id));
         }
         return printable.toString();
     }

@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.distlock.diagnostics.Problem;
 import io.distlock.txn.Printable;
 import io.distlock.txn.conflict.DatabaseWrites.Mode;
 import io.distlock.txn.conflict.DatabaseWrites.Summary;
@@ -164,9 +165,11 @@ enum WritesHeader {
 
     private static String encode(String text, int lengthMax) {
         String encoded = encode(text);
-        return encoded.length() <= lengthMax
-                ? encoded
-                : encoded.substring(0, lengthMax).replaceFirst("%.?$", "");
+        if (encoded.length() <= lengthMax) {
+            return encoded;
+        }
+        String tags = encode(Problem.tagsIn(text).stream().map(" "::concat).collect(Collectors.joining()));
+        return encoded.substring(0, lengthMax - tags.length()).replaceFirst("%.?$", "") + tags;
     }
 
     private static String encode(String text) {

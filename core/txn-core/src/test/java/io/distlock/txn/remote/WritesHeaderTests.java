@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.conflict.DatabaseWrites.Mode;
 import io.distlock.txn.conflict.DatabaseWrites.Summary;
@@ -65,6 +66,21 @@ class WritesHeaderTests {
 
         assertThat(read.writes()).startsWith(writes.get(0)).hasSizeLessThan(writes.size());
         assertThat(read.rejection()).contains("/".repeat(341));
+    }
+
+    @Test
+    void longCauseAndRejectionKeepTheirProblemId() {
+        String tag = CallProblem.MISSING_WRITE.tag();
+        String text = "/".repeat(1000) + " " + tag;
+        Summary summary = new Summary(
+                Mode.WARN, List.of(), Optional.of(text), List.of(), Optional.of(new Failure("stock", "POST /", text)));
+
+        String header = WritesHeader.RESPONSE.write(Clocks.KEYS, CALL, summary);
+
+        Summary read =
+                WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)).orElseThrow();
+        assertThat(read.rejection().orElseThrow()).endsWith("/ " + tag);
+        assertThat(read.failure().orElseThrow().cause()).endsWith("/ " + tag);
     }
 
     @Test
