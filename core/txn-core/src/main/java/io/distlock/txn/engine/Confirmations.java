@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * a called service. A branch that is merely absent is <em>unconfirmed</em>. It has usually committed before a crash, but it can also be
  * prepared on another server, so its decision is kept. Any other failure is retried. {@code Deployment.tla} models these rules.
  *
+ * <p>A decision is also deleted when {@code DecisionRecovery} expires an unconfirmed one, when an operator completes it through {@code Resolver},
+ * and when a full quorum log drops its oldest unconfirmed one.
+ *
  * <p>Thread-safe: guarded by itself.
  */
 public final class Confirmations {

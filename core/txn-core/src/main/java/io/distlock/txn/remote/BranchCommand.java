@@ -1,5 +1,6 @@
 package io.distlock.txn.remote;
 
+import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.remote.Refusal.Reason;
 import java.time.Instant;
@@ -58,6 +59,13 @@ record BranchCommand(
     /** Identifies the vote that it addresses. */
     String vote() {
         return transaction + "/" + branch;
+    }
+
+    /** Returns the branches of its vote, without those of other deliveries and further services. */
+    List<BranchId> ownAmong(List<BranchId> found) {
+        return found.stream()
+                .filter(one -> BranchNumber.isDirectlyBelow(one.branch(), branch))
+                .toList();
     }
 
     boolean acceptsUnconfirmed() {

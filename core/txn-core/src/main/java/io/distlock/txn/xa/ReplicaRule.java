@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the prepared branches of a participant, so that a missing branch has certainly ended. A replica's answer proves nothing, and the
- * primary's answer counts only once its synchronous standby has the same commits.
+ * Lists the prepared branches of a participant, on a primary whose synchronous standby has the same commits. An absence there ends the wait
+ * for a branch, but is no {@linkplain io.distlock.txn.engine.Confirmations witness} of its commit.
  *
  * <p>An application can also have a data source that always leads to a replica. Nothing is prepared there, so it fails recovery only while
  * this process waits for the end of a branch. Thread-safe.
@@ -58,7 +58,7 @@ public final class ReplicaRule {
     }
 
     /**
-     * Lists branches in order to conclude that those in question have ended if all of them are missing.
+     * Lists branches for a command. If those in question are missing, this server has nothing left to complete.
      *
      * @throws ReplicaException if the data source may be meant for a replica
      */
@@ -68,7 +68,7 @@ public final class ReplicaRule {
         XaListing listing = listDurably(listed -> listed.stream().noneMatch(inQuestion), inQuestion, reason);
         if (!listing.isFromReplica()) {
             if (listing.branchesOf(sessions.name()).stream().noneMatch(inQuestion)) {
-                sessions.identify(); // the absence counts only in the database that the vote names
+                sessions.identify(); // the response says whether this is the database that the vote names
             }
             return listing.branches();
         }

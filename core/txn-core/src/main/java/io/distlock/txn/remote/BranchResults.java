@@ -1,0 +1,65 @@
+package io.distlock.txn.remote;
+
+import io.distlock.txn.HeuristicOutcome;
+import io.distlock.txn.spi.BranchStatus;
+import io.distlock.txn.spi.HeuristicException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the results of calls to branches, and combines them into a response. */
+final class BranchResults {
+
+    private BranchResults() {}
+
+    /** Makes all calls, also if one fails; then the stage fails with that exception. */
+    static <T, R> CompletionStage<List<R>> all(List<T> of, Function<T, CompletionStage<R>> call) {
+        List<CompletableFuture<R>> asked = new ArrayList<>();
+        of.forEach(one -> asked.add(call.apply(one).toCompletableFuture()));
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Returns how a branch has ended, which can contradict the command. Fails if it has not ended. */
+    static CompletionStage<HeuristicOutcome> ended(CompletionStage<Void> call, HeuristicOutcome requested) {
+        return call.handle((done, thrown) -> {
+            Throwable failure = cause(thrown);
+            if (failure == null) {
+                return requested;
+            }
+            if (failure instanceof HeuristicException heuristic) {
+                return heuristic.outcome();
+            }
+            throw new CompletionException(failure);
+        });
+    }
+
+    /** @param unknown the rows of participants that this instance lacks */
+    static BranchOutcome outcome(List<HeuristicOutcome> ends, Collection<BranchStatus> unknown) {
+        if (unknown.contains(BranchStatus.PREPARED)) {
+            return BranchOutcome.UNFINISHED;
+        }
+        Set<HeuristicOutcome> seen = EnumSet.noneOf(HeuristicOutcome.class);
+        seen.addAll(ends);
+        unknown.forEach(status ->
+                seen.add(status == BranchStatus.COMMITTED ? HeuristicOutcome.COMMITTED : HeuristicOutcome.ROLLED_BACK));
+        if (seen.contains(HeuristicOutcome.HAZARD)) {
+            return BranchOutcome.HAZARD;
+        }
+        if (seen.size() > 1 || seen.contains(HeuristicOutcome.MIXED)) {
+            return BranchOutcome.MIXED;
+        }
+        return seen.contains(HeuristicOutcome.COMMITTED) ? BranchOutcome.COMMITTED : BranchOutcome.ROLLED_BACK;
+    }
+
+    static @Nullable Throwable cause(@Nullable Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+}
