@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -69,10 +68,5 @@ final class H2Dialect implements SqlDialect {
     @Override
     public String unlessPresent() {
         return "";
-    }
-
-    @Override
-    public String lockTimeout(Duration limit) {
-        return "SET LOCK_TIMEOUT " + limit.toMillis();
     }
 }

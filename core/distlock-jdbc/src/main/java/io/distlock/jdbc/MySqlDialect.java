@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -104,11 +103,5 @@ final class MySqlDialect implements SqlDialect {
     @Override
     public String unlessPresent() {
         return "";
-    }
-
-    @Override
-    public String lockTimeout(Duration limit) {
-        return "SET SESSION innodb_lock_wait_timeout = "
-                + Math.max(1, limit.plusMillis(999).toSeconds());
     }
 }

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -76,10 +75,5 @@ final class PostgresDialect implements SqlDialect {
     @Override
     public String unlessPresent() {
         return "ON CONFLICT DO NOTHING";
-    }
-
-    @Override
-    public String lockTimeout(Duration limit) {
-        return "SET lock_timeout = " + limit.toMillis();
     }
 }

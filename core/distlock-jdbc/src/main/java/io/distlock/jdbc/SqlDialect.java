@@ -5,7 +5,6 @@ import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -81,7 +80,4 @@ public interface SqlDialect {
      * statement alone: then it is told as {@link SqlFailure#DUPLICATE_KEY}.
      */
     String unlessPresent();
-
-    /** A statement that bounds how long later ones of the session wait for a row lock, where the unit may round it up to a second. */
-    String lockTimeout(Duration limit);
 }

@@ -15,10 +15,4 @@ public record OptimisticSupport(VersionManagers managers, ConflictRetries retrie
     public OptimisticSupport withRetries(ConflictRetries other) {
         return new OptimisticSupport(managers, other, runtime);
     }
-
-    public static OptimisticSupport none() {
-        return of(store -> {
-            throw new IllegalStateException("This advisor was made without optimistic locks");
-        });
-    }
 }

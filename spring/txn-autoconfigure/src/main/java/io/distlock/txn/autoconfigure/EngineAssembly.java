@@ -81,10 +81,6 @@ final class EngineAssembly {
         return history;
     }
 
-    String process() {
-        return process;
-    }
-
     RunningEngine start(String name) {
         List<TransactionEngineCustomizer> customizers =
                 contributions.customizers().orderedStream().toList();

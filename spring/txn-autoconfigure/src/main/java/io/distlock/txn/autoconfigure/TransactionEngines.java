@@ -65,11 +65,6 @@ public final class TransactionEngines extends EngineLifecycle<RunningEngine> imp
         return assembly.history();
     }
 
-    /** What this process calls itself in the log. */
-    public String process() {
-        return assembly.process();
-    }
-
     /**
      * Says that a log will be used, so that its recovery starts with the context.
      *
