@@ -637,6 +637,37 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- the profile "mutations" of each core names the classes, their tests, and how many harmless mutants survive -->
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>1.22.0</version>
+          <configuration>
+            <mutators>STRONGER</mutators>
+            <excludedGroups>slow</excludedGroups>
+            <parseSurefireConfig>false</parseSurefireConfig>
+            <argLine>${short-lived.jvm}</argLine>
+            <threads>2</threads>
+            <!-- a timeout counts as a kill, so a busy machine must not cause one -->
+            <timeoutConstant>20000</timeoutConstant>
+            <outputFormats>HTML,XML</outputFormats>
+          </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-junit5-plugin</artifactId>
+              <version>1.2.3</version>
+            </dependency>
+          </dependencies>
+          <executions>
+            <execution>
+              <phase>process-test-classes</phase>
+              <goals>
+                <goal>mutationCoverage</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-invoker-plugin</artifactId>
           <version>3.9.1</version>
           <configuration>

@@ -54,4 +54,35 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.distlock.consensus.paxos.Proposer</param>
+                <param>io.distlock.consensus.paxos.Proposer$*</param>
+                <param>io.distlock.consensus.paxos.Acceptor</param>
+                <param>io.distlock.consensus.paxos.Round</param>
+                <param>io.distlock.consensus.paxos.Round$*</param>
+                <param>io.distlock.consensus.paxos.Learner</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.distlock.consensus.paxos.ProposerTests*</param>
+                <param>io.distlock.consensus.paxos.ProposerQuorumTests*</param>
+                <param>io.distlock.consensus.paxos.AcceptorTests*</param>
+                <param>io.distlock.consensus.paxos.DirectedSchedulesTests*</param>
+              </targetTests>
+              <maxSurviving>8</maxSurviving>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

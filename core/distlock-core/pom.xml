@@ -160,5 +160,28 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.distlock.lock.engine.LeaseRules</param>
+                <param>io.distlock.lock.engine.RemoteGrant</param>
+                <param>io.distlock.lock.rules.SlotRules</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.distlock.lock.engine.RemoteGrantTests*</param>
+                <param>io.distlock.lock.rules.SlotRulesTests*</param>
+              </targetTests>
+              <maxSurviving>22</maxSurviving>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -171,5 +171,52 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.distlock.txn.engine.CoordinatorProtocol</param>
+                <param>io.distlock.txn.engine.CoordinatorProtocol$*</param>
+                <param>io.distlock.txn.engine.Confirmations</param>
+                <param>io.distlock.txn.remote.CommitHandler</param>
+                <param>io.distlock.txn.remote.CommitWitnesses</param>
+                <param>io.distlock.txn.remote.CommitWitnesses$*</param>
+                <param>io.distlock.txn.remote.EarlierVotes</param>
+                <param>io.distlock.txn.remote.StoreCheckHandler</param>
+                <param>io.distlock.txn.recovery.DecisionRecovery</param>
+                <param>io.distlock.txn.recovery.DecisionRecovery$*</param>
+                <param>io.distlock.txn.recovery.OwnerRecovery</param>
+                <param>io.distlock.txn.recovery.OwnerRecovery$*</param>
+                <param>io.distlock.txn.recovery.InDoubtResolver</param>
+                <param>io.distlock.txn.recovery.InDoubtResolver$*</param>
+                <param>io.distlock.txn.tcc.LocalTxFence</param>
+                <param>io.distlock.txn.tcc.IntentFence</param>
+                <param>io.distlock.txn.tcc.RowSteps</param>
+                <param>io.distlock.txn.tcc.StepClaims</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.distlock.txn.engine.CoordinatorProtocol*Tests*</param>
+                <param>io.distlock.txn.engine.ConfirmationsTests*</param>
+                <param>io.distlock.txn.remote.CommitCommandTests*</param>
+                <param>io.distlock.txn.recovery.DecisionRecoveryTests*</param>
+                <param>io.distlock.txn.recovery.OwnerRecoveryTests*</param>
+                <param>io.distlock.txn.recovery.InDoubtResolverTests*</param>
+                <param>io.distlock.txn.tcc.StateMatrixTests*</param>
+                <param>io.distlock.txn.tcc.IntentFenceTests*</param>
+                <param>io.distlock.txn.tcc.BranchFenceTests*</param>
+                <param>io.distlock.txn.tcc.RowStepsTests*</param>
+                <param>io.distlock.txn.tcc.StepClaimsTests*</param>
+              </targetTests>
+              <maxSurviving>60</maxSurviving>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
