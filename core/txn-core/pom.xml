@@ -212,7 +212,7 @@
                 <param>io.distlock.txn.tcc.RowStepsTests*</param>
                 <param>io.distlock.txn.tcc.StepClaimsTests*</param>
               </targetTests>
-              <maxSurviving>60</maxSurviving>
+              <maxSurviving>58</maxSurviving>
             </configuration>
           </plugin>
         </plugins>
