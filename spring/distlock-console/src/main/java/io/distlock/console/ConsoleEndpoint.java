@@ -7,7 +7,6 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
-import org.springframework.core.io.Resource;
 import org.springframework.util.MimeTypeUtils;
 
 /**
@@ -31,7 +30,7 @@ class ConsoleEndpoint {
 
     /** The page, which finds its files below its own address. */
     @ReadOperation(produces = "text/html")
-    WebEndpointResponse<Resource> page() {
+    WebEndpointResponse<byte[]> page() {
         String page = ConsoleFile.PAGE.text().replace("{build}", Build.CURRENT.description());
         return ConsoleFile.PAGE.response(page.replace("{folder}", addresses.folder()));
     }

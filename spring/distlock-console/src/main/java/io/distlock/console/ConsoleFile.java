@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.core.io.ByteArrayResource;
-import org.springframework.core.io.Resource;
 import org.springframework.util.MimeType;
 
 /** The files of the page; nothing else in the jar can be asked for. */
@@ -53,7 +51,8 @@ enum ConsoleFile {
         }
     }
 
-    WebEndpointResponse<Resource> response(String text) {
-        return new WebEndpointResponse<>(new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)), type);
+    /** Returns bytes, because applications that replace the message converters often omit the one for resources. */
+    WebEndpointResponse<byte[]> response(String text) {
+        return new WebEndpointResponse<>(text.getBytes(StandardCharsets.UTF_8), type);
     }
 }

@@ -26,7 +26,9 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.ResourceHttpMessageConverter;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /** Through HTTP, as browsers ask. */
 class ConsoleEndpointTests {
@@ -105,6 +107,20 @@ class ConsoleEndpointTests {
                 assertThat(RuntimeHintsPredicates.resource().forResource("io/distlock/console/" + name))
                         .accepts(hints);
             });
+        }
+    }
+
+    @Test
+    void pageNeedsNoConverterForResources() {
+        try (ConfigurableApplicationContext application = start(WebApplicationType.SERVLET, WITHOUT_SECURITY)) {
+            application
+                    .getBean(RequestMappingHandlerAdapter.class)
+                    .getMessageConverters()
+                    .removeIf(ResourceHttpMessageConverter.class::isInstance);
+            URI page = base(application, "local.server.port").resolve("/actuator/distlock");
+
+            assertThat(get(page).getBody()).contains("distlock/console.js");
+            assertThat(get(page.resolve("distlock/console.js")).getStatusCode()).isEqualTo(HttpStatus.OK);
         }
     }
 
