@@ -751,7 +751,7 @@
               <!-- a project that inherits from the published POM has no root folder, and gets neither -->
               <source>
                 parent = project;
-                while (parent.getParent() != null) parent = parent.getParent();
+                while (parent.hasParent() &amp;&amp; !parent.getArtifactId().equals("distlock-parent")) parent = parent.getParent();
                 root = parent.getBasedir();
                 if (root != null) {
                   project.getProperties().setProperty("build.root", root.getPath());
