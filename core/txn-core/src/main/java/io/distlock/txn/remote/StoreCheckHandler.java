@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>It may acknowledge from absence and a fingerprint, because a check has no work. The decision also lists the delivery, whose vote counts
  * all its branches and needs a witness for each. A check can therefore only delay the deletion. If an {@linkplain EarlierVotes earlier release}
- * has dropped the count, the check is all that protects further stores, and a copy can satisfy it.
+ * has dropped the count, the check is all that protects further stores, and a copy or a voter whose address has moved can satisfy it.
  */
 record StoreCheckHandler(BranchCalls calls, StoreVisits visits, UnwitnessedCommits unwitnessed) {
 
