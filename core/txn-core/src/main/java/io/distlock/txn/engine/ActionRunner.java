@@ -402,8 +402,8 @@ final class ActionRunner {
         if (decision == Decision.COMMIT && !confirmations().allowDeletion()) {
             transaction.details().markUnconfirmed();
             String name = Printable.of(transaction.options().name(), Integer.MAX_VALUE);
-            Optional<String> key = transaction.details().businessKey().map(" businessKey=\"%s\""::formatted);
-            confirmations().logKept(": name=\"%s\"%s".formatted(name, key.orElse("")));
+            String key = transaction.details().businessKey().orElse("");
+            confirmations().logKept(":" + LogFields.field("name", name) + LogFields.field("businessKey", key));
             keep();
             return;
         }

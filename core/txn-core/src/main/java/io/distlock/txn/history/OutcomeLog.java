@@ -1,5 +1,7 @@
 package io.distlock.txn.history;
 
+import static io.distlock.txn.engine.LogFields.field;
+
 import io.distlock.txn.TransactionId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -80,12 +82,5 @@ final class OutcomeLog {
                 + field("handler", outcome.failure().handler())
                 + field("traceId", outcome.traceId().orElse(""))
                 + field("cause", outcome.failure().cause());
-    }
-
-    /** A value cannot end its own field. */
-    private static String field(String name, String value) {
-        return value.isEmpty()
-                ? ""
-                : " %s=\"%s\"".formatted(name, value.replace("\\", "\\\\").replace("\"", "\\\""));
     }
 }

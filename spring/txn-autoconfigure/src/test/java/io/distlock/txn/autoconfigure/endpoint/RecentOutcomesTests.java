@@ -429,7 +429,7 @@ class RecentOutcomesTests {
     @Test
     void keptDecisionIsFoundByItsBusinessKey(CapturedOutput output) {
         runner.run(context -> {
-            TransactionId id = placeUnconfirmed(context, "order-17");
+            TransactionId id = placeUnconfirmed(context, "order-17 \"rush\"");
 
             await().atMost(TestTimeout.LIMIT)
                     .untilAsserted(() ->
@@ -439,7 +439,8 @@ class RecentOutcomesTests {
                     .containsExactly("place");
             assertThat(output)
                     .containsOnlyOnce(
-                            id + " is unconfirmed, so its decision is kept: name=\"place\" businessKey=\"order-17\"");
+                            id
+                                    + " is unconfirmed, so its decision is kept: name=\"place\" businessKey=\"order-17 \\\"rush\\\"\"");
         });
     }
 
