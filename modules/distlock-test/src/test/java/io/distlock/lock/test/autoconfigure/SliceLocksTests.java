@@ -18,8 +18,10 @@ import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Profile;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
@@ -31,6 +33,10 @@ class SliceLocksTests {
     private final ApplicationContextRunner empty =
             new ApplicationContextRunner().withPropertyValues("spring.boot.enableautoconfiguration=false");
     private final ApplicationContextRunner slice = empty.withUserConfiguration(Slice.class);
+
+    private final ApplicationContextRunner injectedByTest = empty.withUserConfiguration(OnlyAnnotations.class)
+            .withInitializer(
+                    context -> context.getBeanFactory().registerSingleton(OnInjectedLocksCondition.BY_TEST, true));
 
     @MockitoBean
     private LockManager mocked;
@@ -54,6 +60,20 @@ class SliceLocksTests {
         empty.withUserConfiguration(OnlyAnnotations.class).run(SliceLocksTests::runsUnlocked);
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {LazyBean.class, NullableField.class, InProduction.class})
+    void injectionThatStartupDoesNotNeedIsIgnored(Class<?> bean) {
+        empty.withUserConfiguration(OnlyAnnotations.class, bean).run(SliceLocksTests::runsUnlocked);
+    }
+
+    @Test
+    void activeBeanMethodEnablesLocks() {
+        empty.withUserConfiguration(OnlyAnnotations.class, InProduction.class)
+                .withPropertyValues("spring.profiles.active=production")
+                .run(context ->
+                        assertThat(context.getBean(Job.class).isLocked()).isTrue());
+    }
+
     @Test
     void ownManagerIsLeftAlone() {
         slice.withBean(LockManager.class, () -> mock(LockManager.class)).run(SliceLocksTests::runsUnlocked);
@@ -74,12 +94,13 @@ class SliceLocksTests {
                 "spring.autoconfigure.exclude=io.distlock.lock.autoconfigure.DistlockAutoConfiguration"
             })
     void locksCanBeTurnedOff(String property) {
-        slice.withPropertyValues(property).run(SliceLocksTests::runsUnlocked);
+        injectedByTest.withPropertyValues(property).run(SliceLocksTests::runsUnlocked);
     }
 
     @Test
     void starterIsOptional() {
-        slice.withClassLoader(new FilteredClassLoader("io.distlock.lock.autoconfigure"))
+        injectedByTest
+                .withClassLoader(new FilteredClassLoader("io.distlock.lock.autoconfigure"))
                 .run(SliceLocksTests::runsUnlocked);
     }
 
@@ -91,8 +112,24 @@ class SliceLocksTests {
     @Import({Job.class, NeedsManager.class})
     static class Slice {}
 
-    @Lazy
     record NeedsManager(LockManager locks) {}
+
+    @Lazy
+    record LazyBean(LockManager locks) {}
+
+    static class NullableField {
+        @Autowired
+        @Nullable
+        LockManager locks;
+    }
+
+    static class InProduction {
+        @Bean
+        @Profile("production")
+        NeedsManager needsManager(LockManager locks) {
+            return new NeedsManager(locks);
+        }
+    }
 
     record MayHaveManager(@Nullable LockManager locks) {}
 
