@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.txn.sql.StatementText;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -26,12 +27,14 @@ final class EnlistedStatement implements InvocationHandler {
     private final LockWaits limits;
     private final ConnectionLockWait lockWait;
     private final int callsAtCreation;
+    private final @Nullable StatementText prepared;
 
     private EnlistedStatement(Statement statement, Owner owner, LockWaits limits, ConnectionLockWait lockWait) {
         this.statement = statement;
         this.owner = owner;
         this.limits = limits;
         this.lockWait = lockWait;
+        this.prepared = owner.sql() == null ? null : owner.writes().read(owner.sql());
         this.callsAtCreation = owner.writes().calleeWriteCount();
     }
 
@@ -65,7 +68,9 @@ final class EnlistedStatement implements InvocationHandler {
         if (owner.sql() != null && owner.writes().calleeWriteCount() != callsAtCreation) {
             owner.writes().beforeExecution(owner.sql());
         }
-        String sql = arguments != null && arguments[0] instanceof String given ? given : owner.sql();
-        return limits.execute(lockWait, () -> owner.writes().execute(sql, call));
+        StatementText text = arguments != null && arguments[0] instanceof String sql
+                ? owner.writes().read(sql)
+                : prepared;
+        return limits.execute(lockWait, () -> owner.writes().execute(text, call));
     }
 }

@@ -85,17 +85,16 @@ final class EnlistedWrites {
         }
     }
 
-    /** @param sql null for the batch of a plain statement */
+    /** @param text null for the batch of a plain statement */
     @Nullable
-    Object execute(@Nullable String sql, Invocations.Call statement) throws Throwable {
-        boolean isFirstWrite = !written.remains() && (sql == null || mayChangeData(sql));
+    Object execute(@Nullable StatementText text, Invocations.Call statement) throws Throwable {
+        boolean isFirstWrite = !written.remains() && (text == null || mayChangeData(text.sql()));
         hasExecutedWrite |= isFirstWrite;
         Object result = statement.run();
         if (isFirstWrite) {
             written.succeeded();
         }
-        StatementText text = sql == null ? last : read(sql);
-        rowChanges().executed(sql == null || text.writes() ? text : null, result);
+        rowChanges().executed(text == null || text.writes() ? Objects.requireNonNullElse(text, last) : null, result);
         return result;
     }
 
@@ -114,7 +113,7 @@ final class EnlistedWrites {
     }
 
     /** The creation and the executions of a statement usually follow each other. */
-    private StatementText read(String sql) {
+    StatementText read(String sql) {
         if (!last.sql().equals(sql)) {
             last = StatementText.of(sql);
         }
