@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the writing statements of a branch, except those that were rolled back or matched no row. Confined to one thread. */
+/** Counts the application's writing statements in a branch, except those that were rolled back or matched no row. Confined to one thread. */
 public final class RowChanges {
 
     /** @param uncertain the statements whose number of rows is unknown, such as {@code UPDATE ... RETURNING} */
@@ -29,7 +29,7 @@ public final class RowChanges {
     /** Records a successful statement, which is null unless it writes, with the result of its {@code execute} method. */
     public void executed(@Nullable StatementText write, @Nullable Object result) {
         count = count();
-        uncounted = write;
+        uncounted = write == null || write.isBookkeeping() ? null : write;
         updateCountRead(result);
     }
 
@@ -44,7 +44,7 @@ public final class RowChanges {
 
     /** A plain insert needs no update count. */
     public Count count() {
-        return uncounted == null ? count : count.plus(uncounted.mayReadTables() ? new Count(0, 1) : new Count(1, 0));
+        return uncounted == null ? count : count.plus(uncounted.alwaysInserts() ? new Count(1, 0) : new Count(0, 1));
     }
 
     void savepointSet(Object savepoint) {

@@ -12,6 +12,7 @@ public final class StatementText {
 
     private static final Pattern NOT_CODE = Pattern.compile("'[^']*+'|/\\*.*?(?:\\*/|\\z)|--[^\\n]*+", Pattern.DOTALL);
     private static final Pattern INSERT = Pattern.compile("\\s*+insert\\b");
+    private static final Pattern CONDITIONAL = Pattern.compile("\\b(?:select|table|ignore|conflict|duplicate)\\b");
     private static final Pattern LOCKING = Pattern.compile("\\b(?:update|share)\\b", Pattern.CASE_INSENSITIVE);
     private static final Pattern ROW_COUNT =
             Pattern.compile("\\b(?:row_count|found_rows)\\s*\\(", Pattern.CASE_INSENSITIVE);
@@ -94,6 +95,17 @@ public final class StatementText {
                 || (tables().isPresent()
                         ? !readTables().isEmpty()
                         : isDml() && !INSERT.matcher(code()).lookingAt());
+    }
+
+    /** Whether it is an insert that adds a row unless it fails. */
+    public boolean alwaysInserts() {
+        return INSERT.matcher(code()).lookingAt()
+                && !CONDITIONAL.matcher(code()).find();
+    }
+
+    /** Whether a write changes only tables of distlock, such as those of fencing tokens or request records. */
+    public boolean isBookkeeping() {
+        return sql.contains(OWN_TABLES) && writtenTables().isEmpty();
     }
 
     /** Whether a query may lock the rows that it reads. */
