@@ -77,7 +77,8 @@ enum Excuse {
             case OWN_MANAGER, OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
             case SECOND_COMMIT -> step.hasAny(Release.COMMIT, Release.AUTO_COMMIT);
             case CLOSED_WITHOUT_COMMIT -> step.hasAny(Release.NOTHING);
-            case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange");
+            // Hibernate writes all columns, so the surviving change also overwrites what SQL has changed in that row.
+            case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange") || step.is("updateAccount");
             case OUTDATED_ENTITY, OUTDATED_AFTER_JDBC -> step.is("updateAccount");
             case AUTO_COMMITTED ->
                 !step.isBlock()

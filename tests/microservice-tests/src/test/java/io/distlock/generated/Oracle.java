@@ -1,6 +1,7 @@
 package io.distlock.generated;
 
 import io.distlock.generated.Observation.Aspect;
+import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Release;
 import io.distlock.generated.Verdict.Difference;
 import java.util.EnumSet;
@@ -117,7 +118,7 @@ final class Oracle {
         return places.stream()
                 .map(Place::step)
                 .anyMatch(step -> step.hasAny(Release.NOTHING, Release.ROLLBACK)
-                        || (step.hasAny(Propagation.NESTED) && step.rollsBack()));
+                        || (step.hasAny(Propagation.NESTED, Manager.OWN_JDBC, Manager.OWN_JPA) && step.rollsBack()));
     }
 
     /** Separates which callbacks ran from their order. */

@@ -224,7 +224,7 @@ public enum JoinedProblem implements Problem {
 
     /**
      * A method changes a JPA entity outside {@code @Transactional}, calls a method that rolls back, and catches the exception. The change is
-     * stored.
+     * stored, and can overwrite what SQL has changed in that row.
      */
     ENTITY_CHANGE_SURVIVES(
             "joined.entity-change-survives",
