@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the application's writing statements in a branch, except those that were rolled back or matched no row. Confined to one thread. */
 public final class RowChanges {
 
-    /** @param uncertain the statements whose number of rows is unknown, such as {@code UPDATE ... RETURNING} */
+    /** A statement is uncertain if its number of rows is unknown, as with {@code UPDATE ... RETURNING}. */
     public record Count(int certain, int uncertain) {
 
         public static final Count NONE = new Count(0, 0);
