@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class BackgroundReleases {
 
     private static final Logger logger = LoggerFactory.getLogger(BackgroundReleases.class);
+    private static final String QUORUM = "quorum";
     private static final int PENDING_MAX = 10_000;
     private static final int REPEATS_PER_KEY_MAX = 32;
     private static final long POSTPONE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -143,9 +144,12 @@ final class BackgroundReleases {
                 || confirmed.remove(task.owner, task);
     }
 
-    /** A quorum serves one request per key at a time, so unlimited repeats would make real requests time out. */
+    /**
+     * A quorum serves one request per key at a time, so unlimited repeats would make real requests time out. On a store that serves them
+     * concurrently, a limit would delay the release of an orphaned lock.
+     */
     private void repeat(Task task, long nextDelayNanos) {
-        if (!mustYield(task)) {
+        if (!QUORUM.equals(store.name()) || !mustYield(task)) {
             attempt(task, nextDelayNanos);
         } else if (clock.getAsLong() < task.untilNanos) {
             again(task, POSTPONE_NANOS, nextDelayNanos);

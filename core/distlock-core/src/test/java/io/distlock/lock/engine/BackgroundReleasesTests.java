@@ -101,8 +101,10 @@ class BackgroundReleasesTests {
         assertIsReleasedWithin(Duration.ofMillis(100));
     }
 
-    @Test
-    void repeatsForOneKeyTakeTurnsOnASlowStore() {
+    @ParameterizedTest
+    @CsvSource({"quorum, 32", "redis, 100"})
+    void repeatsForOneKeyTakeTurnsOnlyOnAQuorum(String store, int atOnce) {
+        fixture.store.name = store;
         fixture.store.toRelease = ScriptedLockStore.Answer.UNKNOWN_AND_LOST;
         failAcquisitions(100);
         fixture.store.toRelease = ScriptedLockStore.Answer.LATE;
@@ -110,7 +112,7 @@ class BackgroundReleasesTests {
         fixture.store.releases.clear();
 
         fixture.pass(Duration.ofMillis(120));
-        assertThat(fixture.store.releases.size()).isEqualTo(32);
+        assertThat(fixture.store.releases.size()).isEqualTo(atOnce);
 
         fixture.pass(Duration.ofSeconds(5));
         assertThat(fixture.store.releases.stream().distinct()).hasSize(100);

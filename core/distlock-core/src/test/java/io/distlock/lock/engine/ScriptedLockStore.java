@@ -43,6 +43,7 @@ final class ScriptedLockStore extends ForwardingLockStore {
     final List<AcquireCommand> acquires = new ArrayList<>();
     final List<List<Renewal>> renewals = new ArrayList<>();
     final List<Owner> releases = new ArrayList<>();
+    String name;
     Answer toAcquire = Answer.AT_ONCE;
     Answer toRenew = Answer.AT_ONCE;
     Answer toRelease = Answer.AT_ONCE;
@@ -65,6 +66,12 @@ final class ScriptedLockStore extends ForwardingLockStore {
     ScriptedLockStore(LockStore delegate, Simulation simulation) {
         super(delegate);
         this.simulation = simulation;
+        this.name = delegate.name();
+    }
+
+    @Override
+    public String name() {
+        return name;
     }
 
     @Override
