@@ -1,6 +1,7 @@
 package io.distlock.console;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -19,11 +20,14 @@ import org.springframework.core.env.Environment;
 @ImportRuntimeHints(ConsoleRuntimeHints.class)
 public final class ConsoleAutoConfiguration {
 
-    /** The endpoints are asked for when a page is: this one is among them. */
+    /** Looks up the endpoints on request, because this bean is one of them. */
     @Bean
     @ConditionalOnMissingBean
-    ConsoleEndpoint consoleEndpoint(ObjectProvider<WebEndpointsSupplier> endpoints, Environment environment) {
+    ConsoleEndpoint consoleEndpoint(
+            ObjectProvider<WebEndpointsSupplier> endpoints, Environment environment, ConfigurableBeanFactory beans) {
         return new ConsoleEndpoint(
-                new ConsoleAddresses(endpoints::getObject), environment.getProperty("spring.application.name", ""));
+                new ConsoleAddresses(endpoints::getObject),
+                environment.getProperty("spring.application.name", ""),
+                new FileResponses(beans));
     }
 }

@@ -22,17 +22,19 @@ class ConsoleEndpoint {
 
     private final ConsoleAddresses addresses;
     private final String application;
+    private final FileResponses responses;
 
-    ConsoleEndpoint(ConsoleAddresses addresses, String application) {
+    ConsoleEndpoint(ConsoleAddresses addresses, String application, FileResponses responses) {
         this.addresses = addresses;
         this.application = application;
+        this.responses = responses;
     }
 
     /** The page, which finds its files below its own address. */
     @ReadOperation(produces = "text/html")
-    WebEndpointResponse<byte[]> page() {
+    WebEndpointResponse<Object> page() {
         String page = ConsoleFile.PAGE.text().replace("{build}", Build.CURRENT.description());
-        return ConsoleFile.PAGE.response(page.replace("{folder}", addresses.folder()));
+        return responses.create(page.replace("{folder}", addresses.folder()), ConsoleFile.PAGE.type());
     }
 
     /** A file of the page, or the {@link ConsoleSettings}. */
@@ -45,7 +47,7 @@ class ConsoleEndpoint {
                     MimeTypeUtils.APPLICATION_JSON);
         }
         return ConsoleFile.part(name)
-                .<WebEndpointResponse<?>>map(file -> file.response(file.text()))
+                .<WebEndpointResponse<?>>map(file -> responses.create(file.text(), file.type()))
                 .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
     }
 

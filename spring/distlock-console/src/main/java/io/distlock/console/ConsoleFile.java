@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
 
 /** The files of the page; nothing else in the jar can be asked for. */
@@ -51,8 +50,7 @@ enum ConsoleFile {
         }
     }
 
-    /** Returns bytes, because applications that replace the message converters often omit the one for resources. */
-    WebEndpointResponse<byte[]> response(String text) {
-        return new WebEndpointResponse<>(text.getBytes(StandardCharsets.UTF_8), type);
+    MimeType type() {
+        return type;
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.WebApplicationType;
@@ -26,6 +27,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.ByteArrayHttpMessageConverter;
 import org.springframework.http.converter.ResourceHttpMessageConverter;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
@@ -110,13 +112,14 @@ class ConsoleEndpointTests {
         }
     }
 
-    @Test
-    void pageNeedsNoConverterForResources() {
+    @ParameterizedTest
+    @ValueSource(classes = {ResourceHttpMessageConverter.class, ByteArrayHttpMessageConverter.class})
+    void pageNeedsOnlyOneConverterForResourcesOrBytes(Class<?> removed) {
         try (ConfigurableApplicationContext application = start(WebApplicationType.SERVLET, WITHOUT_SECURITY)) {
             application
                     .getBean(RequestMappingHandlerAdapter.class)
                     .getMessageConverters()
-                    .removeIf(ResourceHttpMessageConverter.class::isInstance);
+                    .removeIf(removed::isInstance);
             URI page = base(application, "local.server.port").resolve("/actuator/distlock");
 
             assertThat(get(page).getBody()).contains("distlock/console.js");
