@@ -1,5 +1,7 @@
 package io.distlock.spring;
 
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -16,6 +18,10 @@ import org.springframework.util.ClassUtils;
 final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     private static final String ADAPTER = "io.distlock.boot3.SpringBoot3AutoConfiguration";
+    private static final List<String> STARTERS = List.of(
+            "io.distlock.lock.autoconfigure.DistlockAutoConfiguration",
+            "io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration",
+            "io.distlock.consensus.autoconfigure.ConsensusAutoConfiguration");
 
     @Override
     public int getOrder() {
@@ -26,7 +32,14 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         check(
                 SpringBootVersion.getVersion(),
-                ClassUtils.isPresent(ADAPTER, event.getSpringApplication().getClassLoader()));
+                type -> ClassUtils.isPresent(type, event.getSpringApplication().getClassLoader()));
+    }
+
+    /** The console works without a starter, and then needs no adapter. */
+    static void check(@Nullable String version, Predicate<String> isPresent) {
+        if (STARTERS.stream().anyMatch(isPresent)) {
+            check(version, isPresent.test(ADAPTER));
+        }
     }
 
     /** Accepts newer and unknown versions, which may work. */

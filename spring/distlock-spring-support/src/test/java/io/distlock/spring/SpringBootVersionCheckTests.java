@@ -36,6 +36,20 @@ class SpringBootVersionCheckTests {
                 .withMessageContainingAll("need the adapter distlock-spring-boot3", "3.5.16");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"io.distlock.lock.", "io.distlock.txn.", "io.distlock.consensus."})
+    void eachStarterNeedsTheAdapter(String starter) {
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> SpringBootVersionCheck.check("3.5.16", type -> type.startsWith(starter)));
+    }
+
+    @Test
+    void consoleWithoutAStarterNeedsNoAdapter() {
+        assertThatNoException()
+                .isThrownBy(
+                        () -> SpringBootVersionCheck.check("3.5.16", type -> type.startsWith("io.distlock.console.")));
+    }
+
     @Test
     void springBoot4RejectsTheAdapter() {
         assertThatExceptionOfType(ConfigurationException.class)
