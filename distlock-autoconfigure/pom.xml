@@ -115,6 +115,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- only to inspect the application's message converters -->
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <optional>true</optional>

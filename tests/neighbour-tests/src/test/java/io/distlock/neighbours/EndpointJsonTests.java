@@ -8,7 +8,6 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.google.gson.FieldNamingPolicy;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import io.distlock.spring.health.HealthReport;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.BeanUtils;
@@ -71,22 +69,7 @@ class EndpointJsonTests {
 
     @ParameterizedTest
     @MethodSource("responses")
-    void responseIsTheSame(Object response) throws Exception {
-        assertSameJson(response);
-    }
-
-    @Test
-    void healthDetailsAreTheSame() throws Exception {
-        Object time = VALUES.get(Instant.class);
-
-        Map<String, Object> details =
-                new HealthReport().withDetail("lastRenewal", time).details();
-
-        assertSameJson(details);
-        assertThat(jackson3.writeValueAsString(details)).contains(jackson3.writeValueAsString(time));
-    }
-
-    private void assertSameJson(Object value) throws Exception {
+    void responseIsTheSame(Object value) throws Exception {
         assertThat(List.of(jackson2.writeValueAsString(value), new Gson().toJson(value), customGson.toJson(value)))
                 .map(json -> jackson3.readTree(json))
                 .containsOnly(jackson3.readTree(jackson3.writeValueAsString(value)));

@@ -7,6 +7,7 @@ import io.distlock.lock.interceptor.DistributedLockValidator;
 import io.distlock.spring.health.ChecksContributor;
 import java.time.Clock;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -37,7 +38,8 @@ public final class DistlockHealthContributorAutoConfiguration {
             LockEngines engines,
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
-            ObjectProvider<DistributedLockValidator> annotations) {
-        return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations));
+            ObjectProvider<DistributedLockValidator> annotations,
+            ConfigurableBeanFactory beans) {
+        return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations, beans));
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.SingletonBeanRegistry;
 
 /**
  * Provides a check for each store that annotations name or code has requested, and one for leader elections. A store that an annotation
@@ -26,16 +27,19 @@ public final class LockHealthChecks implements HealthChecks {
     private final RenewalLog renewals;
     private final ObjectProvider<LeaderElectors> electors;
     private final ObjectProvider<DistributedLockValidator> annotations;
+    private final HealthTimes times;
 
     public LockHealthChecks(
             LockEngines engines,
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
-            ObjectProvider<DistributedLockValidator> annotations) {
+            ObjectProvider<DistributedLockValidator> annotations,
+            SingletonBeanRegistry beans) {
         this.engines = engines;
         this.renewals = renewals;
         this.electors = electors;
         this.annotations = annotations;
+        this.times = new HealthTimes(beans);
     }
 
     @Override
@@ -54,8 +58,8 @@ public final class LockHealthChecks implements HealthChecks {
                 .orElse(Set.of());
         Map<String, HealthCheck> checks = new TreeMap<>();
         engines.inUse(annotated)
-                .forEach(store ->
-                        checks.put(store, new LockStoreHealthCheck(store, () -> engines.engine(store), renewals)));
+                .forEach(store -> checks.put(
+                        store, new LockStoreHealthCheck(store, () -> engines.engine(store), renewals, times)));
         if (checks.isEmpty()) {
             engines.inUse(DEFAULT).forEach(store -> checks.put(store, LockHealthChecks::unused));
         }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
-/** Asks one store for a sign of life, and shows what this process holds there. */
+/** Pings one store, and reports the locks that this process holds in it. */
 final class LockStoreHealthCheck implements HealthCheck {
 
     private static final int ANSWER_SECONDS_MAX = 5;
@@ -19,12 +19,14 @@ final class LockStoreHealthCheck implements HealthCheck {
     private final String store;
     private final Supplier<LockEngine> engines;
     private final RenewalLog renewals;
+    private final HealthTimes times;
 
-    /** @param engines gives the engine of the store, and starts it if need be */
-    LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals) {
+    /** @param engines supplies the store's engine, starting it if necessary */
+    LockStoreHealthCheck(String store, Supplier<LockEngine> engines, RenewalLog renewals, HealthTimes times) {
         this.store = store;
         this.engines = engines;
         this.renewals = renewals;
+        this.times = times;
     }
 
     @Override
@@ -42,10 +44,11 @@ final class LockStoreHealthCheck implements HealthCheck {
                         locks.stream().filter(lock -> lock.holder().isPresent()).count())
                 .withDetail(
                         "waiters", locks.stream().mapToInt(LocalLock::waiters).sum());
-        renewals.lastRenewal(store).ifPresent(at -> report.withDetail("lastRenewal", at));
-        renewals.lastFailure(store).ifPresent(failure -> report.withDetail("lastRenewalFailure", failure.at())
-                .withDetail("lastRenewalFailureLock", failure.key().id())
-                .withDetail("lastRenewalFailureMessage", failure.message()));
+        renewals.lastRenewal(store).ifPresent(at -> report.withDetail("lastRenewal", times.toDetail(at)));
+        renewals.lastFailure(store)
+                .ifPresent(failure -> report.withDetail("lastRenewalFailure", times.toDetail(failure.at()))
+                        .withDetail("lastRenewalFailureLock", failure.key().id())
+                        .withDetail("lastRenewalFailureMessage", failure.message()));
         answer(engine.store().ping());
         report.up();
         List<String> warnings = warnings(engine);

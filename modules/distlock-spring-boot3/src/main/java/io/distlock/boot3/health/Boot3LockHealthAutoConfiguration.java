@@ -7,6 +7,7 @@ import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import java.time.Clock;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.HealthContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -37,7 +38,8 @@ public final class Boot3LockHealthAutoConfiguration {
             LockEngines engines,
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
-            ObjectProvider<DistributedLockValidator> annotations) {
-        return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations));
+            ObjectProvider<DistributedLockValidator> annotations,
+            ConfigurableBeanFactory beans) {
+        return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations, beans));
     }
 }

@@ -1,15 +1,11 @@
 package io.distlock.spring.health;
 
-import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.springframework.util.ClassUtils;
 
 /** The status and details that a {@link HealthCheck} has found, initially {@code UNKNOWN}. Confined to one thread. */
 public final class HealthReport {
-
-    private static final boolean HAS_GSON = ClassUtils.isPresent("com.google.gson.Gson", null);
 
     private final Map<String, Object> details = new LinkedHashMap<>();
     private String code = "UNKNOWN";
@@ -28,9 +24,8 @@ public final class HealthReport {
         this.description = description;
     }
 
-    /** Adds a detail. A time becomes text if Gson is present, which cannot write it in ISO format. */
     public HealthReport withDetail(String name, Object value) {
-        details.put(name, HAS_GSON && value instanceof Instant ? value.toString() : value);
+        details.put(name, value);
         return this;
     }
 
