@@ -24,6 +24,7 @@ import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterEach
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.params.ParameterizedTest
 import org.junit.jupiter.params.provider.EnumSource
 import org.springframework.boot.autoconfigure.AutoConfigurations
@@ -51,6 +52,7 @@ import reactor.core.publisher.Mono
 import reactor.core.scheduler.Schedulers
 
 /** Pauses the commit or rollback of every combination, and checks that the lock is held until then and released afterwards. */
+@Tag("slow")
 class ReleaseOrderTests {
     enum class Manager { JDBC, JPA, R2DBC }
 

@@ -7,6 +7,7 @@ import io.distlock.jdbc.DatabaseProduct;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +95,7 @@ class StatementTextTests {
                 "INSERT INTO a VALUES | (?,'b'), | (1)",
                 "~~ | ~; ~ | COMMIT"
             })
+    @Tag("slow")
     void everyMethodFinishesOnALongText(String start, String repeated, String end) {
         String sql = start + repeated.repeat(LONG_TEXT_CHARS / repeated.length()) + end;
 

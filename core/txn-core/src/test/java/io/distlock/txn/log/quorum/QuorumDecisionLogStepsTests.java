@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What steps cost, and what becomes of them when messages are late or lost, on acceptors in memory. */
@@ -285,6 +286,7 @@ class QuorumDecisionLogStepsTests {
     }
 
     @Test
+    @Tag("slow")
     void fullDirectoryDropsTheOldestFormerOwnerThatHasOnlyUnconfirmedDecisions() {
         DecisionLog living = open(QUIET);
         DecisionRecord ofLiving = keep(living, commitOf(transaction(await(living.incarnation()), 1)));
