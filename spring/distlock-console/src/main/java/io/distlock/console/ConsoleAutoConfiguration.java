@@ -1,7 +1,7 @@
 package io.distlock.console;
 
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -24,7 +24,7 @@ public final class ConsoleAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ConsoleEndpoint consoleEndpoint(
-            ObjectProvider<WebEndpointsSupplier> endpoints, Environment environment, ConfigurableBeanFactory beans) {
+            ObjectProvider<WebEndpointsSupplier> endpoints, Environment environment, BeanFactory beans) {
         return new ConsoleEndpoint(
                 new ConsoleAddresses(endpoints::getObject),
                 environment.getProperty("spring.application.name", ""),

@@ -1,7 +1,7 @@
 package io.distlock.console;
 
 import java.nio.charset.StandardCharsets;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.http.MediaType;
@@ -15,9 +15,9 @@ final class FileResponses {
     private static final boolean HAS_MVC = ClassUtils.isPresent(
             "org.springframework.web.servlet.DispatcherServlet", FileResponses.class.getClassLoader());
 
-    private final SingletonBeanRegistry beans;
+    private final BeanFactory beans;
 
-    FileResponses(SingletonBeanRegistry beans) {
+    FileResponses(BeanFactory beans) {
         this.beans = beans;
     }
 
@@ -29,8 +29,11 @@ final class FileResponses {
 
     private static final class Mvc {
 
-        static boolean lacksResourceConverter(SingletonBeanRegistry beans) {
-            return beans.getSingleton("requestMappingHandlerAdapter") instanceof RequestMappingHandlerAdapter adapter
+        private static final String ADAPTER = "requestMappingHandlerAdapter";
+
+        static boolean lacksResourceConverter(BeanFactory beans) {
+            return beans.containsBean(ADAPTER)
+                    && beans.getBean(ADAPTER) instanceof RequestMappingHandlerAdapter adapter
                     && adapter.getMessageConverters().stream()
                             .noneMatch(converter -> converter.canWrite(ByteArrayResource.class, MediaType.TEXT_HTML));
         }

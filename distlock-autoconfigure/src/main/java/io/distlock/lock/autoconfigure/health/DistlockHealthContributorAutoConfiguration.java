@@ -6,8 +6,8 @@ import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import io.distlock.spring.health.ChecksContributor;
 import java.time.Clock;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -39,7 +39,7 @@ public final class DistlockHealthContributorAutoConfiguration {
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
             ObjectProvider<DistributedLockValidator> annotations,
-            ConfigurableBeanFactory beans) {
+            BeanFactory beans) {
         return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations, beans));
     }
 }

@@ -1,35 +1,32 @@
 package io.distlock.lock.autoconfigure.health;
 
+import com.google.gson.Gson;
 import java.time.Instant;
 import java.util.Map;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
-import org.springframework.core.ResolvableType;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.MediaType;
-import org.springframework.http.codec.EncoderHttpMessageWriter;
-import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.converter.json.GsonHttpMessageConverter;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /**
- * Presents times in health details. Gson cannot write an {@link Instant} in ISO format, so a time becomes text if Gson writes the
- * application's responses. Creates no beans. Thread-safe.
+ * Presents times in health details. A time stays an {@link Instant}, unless Spring MVC writes JSON with a Gson that has no adapter for it.
+ * It then becomes ISO text. Thread-safe.
  */
 final class HealthTimes {
 
-    private static final boolean HAS_GSON = isPresent("com.google.gson.Gson");
-    private static final boolean HAS_MVC = isPresent("org.springframework.web.servlet.DispatcherServlet");
-    private static final boolean HAS_WEBFLUX = isPresent("org.springframework.web.reactive.DispatcherHandler");
+    private static final boolean HAS_GSON_AND_MVC =
+            isPresent("com.google.gson.Gson") && isPresent("org.springframework.web.servlet.DispatcherServlet");
 
-    private final SingletonBeanRegistry beans;
+    private final BeanFactory beans;
 
-    HealthTimes(SingletonBeanRegistry beans) {
+    HealthTimes(BeanFactory beans) {
         this.beans = beans;
     }
 
     Object toDetail(Instant time) {
-        boolean usesGson = HAS_GSON && ((HAS_MVC && Mvc.usesGson(beans)) || (HAS_WEBFLUX && WebFlux.usesGson(beans)));
-        return usesGson ? time.toString() : time;
+        return HAS_GSON_AND_MVC && Mvc.needsText(beans) ? time.toString() : time;
     }
 
     private static boolean isPresent(String type) {
@@ -38,29 +35,26 @@ final class HealthTimes {
 
     private static final class Mvc {
 
-        static boolean usesGson(SingletonBeanRegistry beans) {
-            return beans.getSingleton("requestMappingHandlerAdapter") instanceof RequestMappingHandlerAdapter adapter
-                    && adapter.getMessageConverters().stream()
-                            .filter(converter -> converter.canWrite(Object.class, MediaType.APPLICATION_JSON))
-                            .limit(1)
-                            .anyMatch(GsonHttpMessageConverter.class::isInstance);
+        static boolean needsText(BeanFactory beans) {
+            try {
+                var adapter = beans.getBean("requestMappingHandlerAdapter", RequestMappingHandlerAdapter.class);
+                return adapter.getMessageConverters().stream()
+                        .filter(converter -> converter.canWrite(Map.class, MediaType.APPLICATION_JSON))
+                        .limit(1)
+                        .anyMatch(first ->
+                                first instanceof GsonHttpMessageConverter gson && !hasTimeAdapter(gson.getGson()));
+            } catch (BeansException notServingRequests) {
+                return false;
+            }
         }
-    }
 
-    private static final class WebFlux {
-
-        /** Compares the encoder's name, because Spring Framework 6 has no such class. */
-        static boolean usesGson(SingletonBeanRegistry beans) {
-            ResolvableType details = ResolvableType.forClass(Map.class);
-            return beans.getSingleton("serverCodecConfigurer") instanceof ServerCodecConfigurer codecs
-                    && codecs.getWriters().stream()
-                            .filter(writer -> writer.canWrite(details, MediaType.APPLICATION_JSON))
-                            .limit(1)
-                            .anyMatch(writer -> writer instanceof EncoderHttpMessageWriter<?> encoding
-                                    && encoding.getEncoder()
-                                            .getClass()
-                                            .getName()
-                                            .endsWith("GsonEncoder"));
+        /** Without one, Gson writes seconds and nanoseconds as an object, or fails to access them. */
+        private static boolean hasTimeAdapter(Gson gson) {
+            try {
+                return gson.toJsonTree(Instant.EPOCH).isJsonPrimitive();
+            } catch (RuntimeException inaccessible) {
+                return false;
+            }
         }
     }
 }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.SingletonBeanRegistry;
 
 /**
  * Provides a check for each store that annotations name or code has requested, and one for leader elections. A store that an annotation
@@ -34,7 +34,7 @@ public final class LockHealthChecks implements HealthChecks {
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
             ObjectProvider<DistributedLockValidator> annotations,
-            SingletonBeanRegistry beans) {
+            BeanFactory beans) {
         this.engines = engines;
         this.renewals = renewals;
         this.electors = electors;

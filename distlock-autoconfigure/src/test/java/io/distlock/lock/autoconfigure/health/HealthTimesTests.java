@@ -2,6 +2,10 @@ package io.distlock.lock.autoconfigure.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -13,6 +17,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.AbstractApplicationContextRunner;
@@ -21,11 +26,8 @@ import org.springframework.boot.test.context.runner.ReactiveWebApplicationContex
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration;
-import org.springframework.http.codec.ServerCodecConfigurer;
-import org.springframework.http.codec.json.GsonEncoder;
 import org.springframework.http.converter.HttpMessageConverters;
 import org.springframework.http.converter.json.GsonHttpMessageConverter;
-import org.springframework.web.reactive.config.WebFluxConfigurer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** Both Jackson and Gson are on the class path. */
@@ -46,12 +48,23 @@ class HealthTimesTests {
 
     @Test
     void timesAreTextForAGsonConverter() {
-        assertTimes(mvc.withBean(GsonConverter.class), ISO_TIME);
+        assertTimes(mvc.withBean(GsonConverter.class, new Gson()), ISO_TIME);
     }
 
     @Test
-    void timesAreTextForAGsonEncoder() {
-        assertTimes(webFlux.withBean(GsonCodec.class), ISO_TIME);
+    void gsonIsFoundWithLazyInitialization() {
+        var lazy = mvc.withInitializer(
+                context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
+
+        assertTimes(lazy.withBean(GsonConverter.class, new Gson()), ISO_TIME);
+    }
+
+    @Test
+    void gsonWithAnAdapterKeepsItsFormat() {
+        JsonSerializer<Instant> millis = (time, type, context) -> new JsonPrimitive(time.toEpochMilli());
+        Gson gson = new GsonBuilder().registerTypeAdapter(Instant.class, millis).create();
+
+        assertTimes(mvc.withBean(GsonConverter.class, gson), Instant.parse(ISO_TIME));
     }
 
     private static void assertTimes(AbstractApplicationContextRunner<?, ?, ?> runner, Object expected) {
@@ -74,19 +87,11 @@ class HealthTimesTests {
                 });
     }
 
-    static class GsonConverter implements WebMvcConfigurer {
+    record GsonConverter(Gson gson) implements WebMvcConfigurer {
 
         @Override
         public void configureMessageConverters(HttpMessageConverters.ServerBuilder builder) {
-            builder.withJsonConverter(new GsonHttpMessageConverter());
-        }
-    }
-
-    static class GsonCodec implements WebFluxConfigurer {
-
-        @Override
-        public void configureHttpMessageCodecs(ServerCodecConfigurer configurer) {
-            configurer.customCodecs().register(new GsonEncoder());
+            builder.withJsonConverter(new GsonHttpMessageConverter(gson));
         }
     }
 }

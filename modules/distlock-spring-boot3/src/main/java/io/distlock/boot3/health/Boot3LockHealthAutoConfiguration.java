@@ -6,8 +6,8 @@ import io.distlock.lock.autoconfigure.health.RenewalLog;
 import io.distlock.lock.autoconfigure.leader.LeaderElectors;
 import io.distlock.lock.interceptor.DistributedLockValidator;
 import java.time.Clock;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.HealthContributor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -39,7 +39,7 @@ public final class Boot3LockHealthAutoConfiguration {
             RenewalLog renewals,
             ObjectProvider<LeaderElectors> electors,
             ObjectProvider<DistributedLockValidator> annotations,
-            ConfigurableBeanFactory beans) {
+            BeanFactory beans) {
         return new ChecksContributor(new LockHealthChecks(engines, renewals, electors, annotations, beans));
     }
 }
