@@ -158,6 +158,34 @@ class MigrationAfterCrashIT {
                 .run(context -> assertMigrated(context.getBean(JdbcTemplate.class)));
     }
 
+    /** Recovery could not create them under that lock, if a branch of another service appeared meanwhile. */
+    @Test
+    void beansForLogRequestsPrecedeCodeUnderTheSingletonLock() {
+        ApplicationContextRunner application = application()
+                .withPropertyValues(
+                        "distlock.txn.services=" + database,
+                        "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more");
+        crash(application, context -> context.getBean(JdbcTemplate.class).update("INSERT INTO purchase VALUES (1)"));
+        List<String> created = new CopyOnWriteArrayList<>();
+
+        application
+                .withBean(TargetAddresses.class, () -> {
+                    created.add("addresses");
+                    return (name, configured) -> configured;
+                })
+                .withBean(
+                        "messageSource",
+                        StaticMessageSource.class,
+                        () -> {
+                            created.add("messageSource");
+                            return new StaticMessageSource();
+                        },
+                        definition -> definition.setDependsOn("dataSource"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(created).containsExactly("addresses", "messageSource");
+    }
+
     @Test
     void recoveryStartsOnceTheDataSourceOfItsLogIsCreated() {
         crashed()

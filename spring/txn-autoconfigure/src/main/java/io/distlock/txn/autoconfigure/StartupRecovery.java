@@ -208,6 +208,7 @@ public final class StartupRecovery
             return;
         }
         isInStep = true;
+        boolean wasRecovering = !running.isEmpty();
         try {
             first.run();
             do {
@@ -220,6 +221,11 @@ public final class StartupRecovery
             Thread.currentThread().interrupt();
         } finally {
             isInStep = false;
+        }
+        if (!wasRecovering && !running.isEmpty()) {
+            // A branch of another service can still appear, and needs these beans.
+            // They follow the step, so that a migration that they trigger can wait for recovery.
+            otherLogs().ifPresent(OtherLogs::createBeans);
         }
     }
 
