@@ -107,11 +107,15 @@ public class CallbackApplication {
         }
     }
 
+    /** A function runs on its caller's thread if the replies arrive first, so the foreign thread only starts the threads. */
     private static void registers(Register register) {
-        foreign(() -> register.update(RegisterKey.of("shop"), value -> {
+        foreign(() -> register.decide(RegisterKey.of("owner"), "shop"))
+                .toCompletableFuture()
+                .join();
+        register.update(RegisterKey.of("shop"), value -> {
                     load("register function");
                     return Optional.of("open");
-                }))
+                })
                 .thenRun(() -> load("register continuation"));
         await("register continuation");
     }
