@@ -433,6 +433,19 @@ public enum CallProblem implements Problem {
             ""),
 
     /**
+     * A WebFlux handler completed on another thread, and did no work in its branch. Whatever it wrote on that thread or through R2DBC stays
+     * after a rollback.
+     */
+    HANDLER_ON_OTHER_THREAD(
+            "calls.handler-on-other-thread",
+            WARN,
+            "txn.autoconfigure.http.reactive.BranchWebFilter",
+            "The handler of %s completed on another thread, and did no work in its distributed transaction. A rollback does not undo writes on"
+                    + " other threads or through R2DBC.",
+            "If it writes, use JDBC or JPA in a handler with plain arguments and a plain result. To keep other requests off the event loop,"
+                    + " enable virtual threads, or set an executor, without a predicate, in WebFluxConfigurer.configureBlockingExecution."),
+
+    /**
      * The response of an incoming call exceeds {@code distlock.txn.http.server.max-response-size}. It cannot be held back until the vote, so
      * the call fails.
      *

@@ -20,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.springframework.core.Ordered;
 import org.springframework.core.io.buffer.DataBufferLimitException;
-import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.observation.ServerRequestObservationContext;
@@ -37,12 +38,11 @@ import reactor.core.scheduler.Scheduler;
 import reactor.util.context.ContextView;
 
 /**
- * Takes in the calls of transactions, which it prepares before their response leaves, and serves the orders to branches. Requests that
- * carry no transaction pass as they are.
+ * Joins incoming calls to their transaction, prepares them before the response is sent, and serves phase-two commands. Requests without a
+ * transaction pass unchanged.
  *
- * <p>The work of a call, which blocks, runs on a thread of a bounded scheduler, to which it comes back from filters that wait elsewhere,
- * see {@link BranchThread}. It belongs to the transaction for as long as it stays there; in the Reactor context the transaction is under
- * {@link Transaction}. Thread-safe.
+ * <p>A call runs on a {@link BranchThread} from a bounded scheduler, where it may block. Only the work on that thread joins. The Reactor
+ * context holds the transaction under {@link Transaction}. Thread-safe.
  */
 final class BranchWebFilter implements WebFilter, Ordered {
 
@@ -51,14 +51,20 @@ final class BranchWebFilter implements WebFilter, Ordered {
 
     private final IncomingBranches branches;
     private final HttpBranchThreads threads;
+    private final Supplier<ServerCodecConfigurer> codecs;
     private final Limits limits;
 
     /** Of requests and responses, in bytes, and where the filter stands. */
     record Limits(int requestBytesMax, int responseBytesMax, int order) {}
 
-    BranchWebFilter(IncomingBranches branches, HttpBranchThreads threads, Limits limits) {
+    BranchWebFilter(
+            IncomingBranches branches,
+            HttpBranchThreads threads,
+            Supplier<ServerCodecConfigurer> codecs,
+            Limits limits) {
         this.branches = branches;
         this.threads = threads;
+        this.codecs = codecs;
         this.limits = limits;
     }
 
@@ -127,21 +133,18 @@ final class BranchWebFilter implements WebFilter, Ordered {
             RemoteBranch branch, ServerWebExchange exchange, WebFilterChain chain, Scheduler scheduler) {
         AtomicBoolean begun = new AtomicBoolean();
         BufferedServerResponse response = new BufferedServerResponse(exchange.getResponse(), limits.responseBytesMax());
-        return DataBufferUtils.join(exchange.getRequest().getBody(), limits.requestBytesMax())
-                .map(buffer -> {
-                    byte[] bytes = new byte[buffer.readableByteCount()];
-                    buffer.read(bytes);
-                    DataBufferUtils.release(buffer);
-                    return bytes;
-                })
+        return BufferedServerResponse.bytesOf(exchange.getRequest().getBody(), limits.requestBytesMax())
                 .defaultIfEmpty(new byte[0])
-                .flatMap(body -> Mono.deferContextual(context -> Mono.fromCallable(() -> {
-                            begun.set(true);
-                            try (CallerContext.Scope scope = CallerContext.open(context)) {
-                                return perform(branch, new BufferedExchange(exchange, body, response), chain, context);
-                            }
-                        })
-                        .subscribeOn(scheduler)))
+                .flatMap(body -> Mono.usingWhen(
+                        Mono.fromSupplier(() -> new BufferedExchange(exchange, body, response, codecs.get())),
+                        buffered -> Mono.deferContextual(context -> Mono.fromCallable(() -> {
+                                    begun.set(true);
+                                    try (CallerContext.Scope scope = CallerContext.open(context)) {
+                                        return perform(branch, buffered, chain, context);
+                                    }
+                                })
+                                .subscribeOn(scheduler)),
+                        BufferedExchange::cleanupMultipart))
                 .doOnError(failure -> abandonUnless(begun, branch, failure))
                 .doOnCancel(
                         () -> abandonUnless(begun, branch, new CancellationException("The caller has disconnected")))
@@ -168,10 +171,16 @@ final class BranchWebFilter implements WebFilter, Ordered {
         return branches.perform(branch, incoming, () -> {
             BranchThread thread = BranchThread.of(exchange);
             CompletableFuture<?> handled = chain.filter(exchange)
-                    .contextWrite(own -> own.putAll(context).put(Transaction.class, branch.transaction()))
+                    .contextWrite(own -> own.putAll(context)
+                            .put(Transaction.class, branch.transaction())
+                            .put(BranchThread.class, thread))
                     .toFuture();
             try {
                 thread.workUntil(handled, branch.transaction()::remaining);
+                if (thread.hasCompletedElsewhere()) {
+                    HandlerThreadCheck.completedElsewhere(
+                            branch, request.getMethod(), incoming.handler().get());
+                }
                 Waits.get(handled);
                 if (HandledExceptionMarker.isOn(exchange)) {
                     IncomingBranches.exceptionHandled(
@@ -183,6 +192,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                 throw e.getCause() instanceof Exception cause ? cause : e;
             } finally {
                 handled.cancel(true);
+                thread.close();
             }
             return exchange.getResponse().status();
         });
@@ -194,7 +204,6 @@ final class BranchWebFilter implements WebFilter, Ordered {
             done.writes().ifPresent(writes -> response.getHeaders().set(RemoteHeaders.WRITES, writes));
         }
         if (done.failure().isPresent()) {
-            response.discard();
             return Mono.error(done.failure().get());
         }
         return response.release();

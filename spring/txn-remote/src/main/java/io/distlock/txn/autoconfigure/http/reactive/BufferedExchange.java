@@ -1,14 +1,7 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.Headers;
-import java.util.List;
-import java.util.Map;
-import org.springframework.core.ResolvableType;
 import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.http.MediaType;
-import org.springframework.http.codec.FormHttpMessageReader;
-import org.springframework.http.codec.multipart.DefaultPartHttpMessageReader;
-import org.springframework.http.codec.multipart.MultipartHttpMessageReader;
+import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.codec.multipart.Part;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
@@ -16,21 +9,28 @@ import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.ServerWebExchangeDecorator;
+import org.springframework.web.server.WebSession;
+import org.springframework.web.server.adapter.DefaultServerWebExchange;
+import org.springframework.web.server.i18n.AcceptHeaderLocaleContextResolver;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** An exchange whose request body is in memory, so that reading it does not change the thread. For one request. */
+/**
+ * An exchange whose data does not move a handler off its {@link BranchThread}. The request body is in memory, and the parts and the session
+ * return to that thread. For one request.
+ */
 final class BufferedExchange extends ServerWebExchangeDecorator {
-
-    private static final ResolvableType FORM =
-            ResolvableType.forClassWithGenerics(MultiValueMap.class, String.class, String.class);
-    private static final ResolvableType MULTIPART =
-            ResolvableType.forClassWithGenerics(MultiValueMap.class, String.class, Part.class);
 
     private final ServerHttpRequest request;
     private final BufferedServerResponse response;
 
-    BufferedExchange(ServerWebExchange exchange, byte[] body, BufferedServerResponse response) {
+    /** Parses the buffered body, which the server's exchange can no longer read. */
+    private final ServerWebExchange parser;
+
+    private final Mono<MultiValueMap<String, Part>> parts;
+
+    BufferedExchange(
+            ServerWebExchange exchange, byte[] body, BufferedServerResponse response, ServerCodecConfigurer codecs) {
         super(exchange);
         this.request = new ServerHttpRequestDecorator(exchange.getRequest()) {
 
@@ -43,6 +43,9 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
             }
         };
         this.response = response;
+        this.parser = new DefaultServerWebExchange(
+                request, response, unused -> Mono.empty(), codecs, new AcceptHeaderLocaleContextResolver());
+        this.parts = parser.getMultipartData().map(BufferedExchange::returning).cache();
     }
 
     @Override
@@ -56,22 +59,28 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
     }
 
     @Override
+    public Mono<WebSession> getSession() {
+        return BranchThread.returning(super.getSession());
+    }
+
+    @Override
     public Mono<MultiValueMap<String, String>> getFormData() {
-        return is(MediaType.APPLICATION_FORM_URLENCODED)
-                ? new FormHttpMessageReader().readMono(FORM, request, Map.of())
-                : Mono.just(new LinkedMultiValueMap<>());
+        return parser.getFormData();
     }
 
     @Override
     public Mono<MultiValueMap<String, Part>> getMultipartData() {
-        return is(MediaType.MULTIPART_FORM_DATA)
-                ? new MultipartHttpMessageReader(new DefaultPartHttpMessageReader())
-                        .readMono(MULTIPART, request, Map.of())
-                : Mono.just(new LinkedMultiValueMap<>());
+        return BranchThread.returning(parts);
     }
 
-    private boolean is(MediaType type) {
-        List<String> given = Headers.values(request.getHeaders(), "Content-Type");
-        return given.size() == 1 && type.isCompatibleWith(MediaType.parseMediaType(given.get(0)));
+    @Override
+    public Mono<Void> cleanupMultipart() {
+        return parser.cleanupMultipart();
+    }
+
+    private static MultiValueMap<String, Part> returning(MultiValueMap<String, Part> parts) {
+        MultiValueMap<String, Part> decorated = new LinkedMultiValueMap<>();
+        parts.forEach((name, values) -> values.forEach(part -> decorated.add(name, ReturningPart.of(part))));
+        return decorated;
     }
 }

@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 final class BufferedServerResponse extends ServerHttpResponseDecorator {
 
     private final int bytesMax;
-    private @Nullable DataBuffer body; // guarded by this
+    private byte @Nullable [] body; // guarded by this
     private boolean ended; // guarded by this
 
     BufferedServerResponse(ServerHttpResponse response, int bytesMax) {
@@ -25,33 +25,29 @@ final class BufferedServerResponse extends ServerHttpResponseDecorator {
         return getStatusCode() == null ? 200 : getStatusCode().value();
     }
 
-    /** Lets the response go. */
+    /** Sends the response. */
     Mono<Void> release() {
-        DataBuffer held = take();
+        byte[] held = body();
         return held == null
                 ? getDelegate().setComplete()
-                : getDelegate().writeWith(Mono.just(held)).doOnCancel(() -> DataBufferUtils.release(held));
+                : getDelegate()
+                        .writeWith(Mono.fromSupplier(() -> bufferFactory().wrap(held)));
     }
 
-    /** Forgets it. */
-    void discard() {
-        DataBuffer held = take();
-        if (held != null) {
-            DataBufferUtils.release(held);
-        }
-    }
-
-    private synchronized @Nullable DataBuffer take() {
-        DataBuffer held = body;
-        body = null;
-        return held;
-    }
-
+    /** Copies the content, because a pooled buffer would have to be released on every path on which the response is not sent. */
     @Override
     public Mono<Void> writeWith(Publisher<? extends DataBuffer> content) {
-        return DataBufferUtils.join(Flux.from(content), bytesMax)
-                .doOnNext(this::hold)
-                .then(Mono.fromRunnable(this::end));
+        return bytesOf(content, bytesMax).doOnNext(this::hold).then(Mono.fromRunnable(this::end));
+    }
+
+    /** Joins and releases the buffers. The result is empty if there are none. */
+    static Mono<byte[]> bytesOf(Publisher<? extends DataBuffer> content, int bytesMax) {
+        return DataBufferUtils.join(Flux.from(content), bytesMax).map(buffer -> {
+            byte[] bytes = new byte[buffer.readableByteCount()];
+            buffer.read(bytes);
+            DataBufferUtils.release(buffer);
+            return bytes;
+        });
     }
 
     @Override
@@ -69,7 +65,11 @@ final class BufferedServerResponse extends ServerHttpResponseDecorator {
         return ended || getDelegate().isCommitted();
     }
 
-    private synchronized void hold(DataBuffer whole) {
+    private synchronized byte @Nullable [] body() {
+        return body;
+    }
+
+    private synchronized void hold(byte[] whole) {
         body = whole;
     }
 

@@ -1,0 +1,96 @@
+package io.distlock.txn.handlers
+
+import java.security.Principal
+import java.time.Duration
+import org.springframework.context.annotation.Bean
+import org.springframework.core.annotation.Order
+import org.springframework.core.io.buffer.DataBufferUtils
+import org.springframework.http.codec.multipart.FilePart
+import org.springframework.http.codec.multipart.Part
+import org.springframework.util.MultiValueMap
+import org.springframework.web.bind.annotation.GetMapping
+import org.springframework.web.bind.annotation.PostMapping
+import org.springframework.web.bind.annotation.RequestBody
+import org.springframework.web.bind.annotation.RequestParam
+import org.springframework.web.bind.annotation.RequestPart
+import org.springframework.web.bind.annotation.RestController
+import org.springframework.web.client.RestClient
+import org.springframework.web.reactive.function.server.ServerResponse
+import org.springframework.web.reactive.function.server.router
+import org.springframework.web.server.ServerWebExchange
+import org.springframework.web.server.WebFilter
+import org.springframework.web.server.WebSession
+import reactor.core.publisher.Mono
+
+/** The handlers with WebFlux's own types. */
+@RestController
+class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
+    private val client = clients.build()
+
+    @PostMapping("/file")
+    fun file(work: Work, @RequestPart file: FilePart) = stock.take(work).also { check(file.filename() == FILE_NAME) }
+
+    @PostMapping("/bound-file")
+    fun boundFile(work: Work, upload: Upload) = stock.take(work).also { check(upload.file.filename() == FILE_NAME) }
+
+    @PostMapping("/session")
+    fun session(work: Work, session: WebSession) = stock.take(work)
+
+    @PostMapping("/raw")
+    fun raw(work: Work, exchange: ServerWebExchange): Mono<Void> =
+        exchange.response.writeWith(
+            DataBufferUtils.join(exchange.request.body).map { body ->
+                val received = body.readableByteCount().also { DataBufferUtils.release(body) }
+                exchange.response.bufferFactory().allocateBuffer(received).write(stock.take(work, received).toByteArray())
+            },
+        )
+
+    @PostMapping("/mono-body")
+    fun monoBody(work: Work, @RequestBody body: Mono<String>): Mono<String> = body.map { stock.take(work, it.length) }
+
+    /** Spring parses this argument apart from the exchange, and leaves its files to the handler. */
+    @PostMapping("/all-parts")
+    fun allParts(@RequestParam id: String, @RequestParam size: Int, @RequestBody parts: MultiValueMap<String, Part>): Mono<String> =
+        parts.getValue("file").single().delete().thenReturn(stock.take(Work(id, size)))
+
+    /** Waits on its own thread for everything that would otherwise return to that thread. */
+    @PostMapping("/blocking")
+    fun blocking(work: Work, exchange: ServerWebExchange): String {
+        exchange.session.block()
+        exchange.getPrincipal<Principal>().block()
+        val file = exchange.multipartData.block()!!.getValue("file").single()
+        return stock.take(work, DataBufferUtils.join(file.content()).block()!!.readableByteCount())
+    }
+
+    @GetMapping("/wait")
+    fun waitInGet(): Mono<Long> = Mono.delay(DELAY)
+
+    @PostMapping("/call-then-wait")
+    fun callThenWait(@RequestParam url: String): Mono<Long> {
+        client.get().uri(url).retrieve().toBodilessEntity()
+        return Mono.delay(DELAY)
+    }
+
+    @Bean
+    fun routes() = router {
+        POST("/function") { request ->
+            val work = Work(request.queryParam("id").get(), request.queryParam("size").get().toInt())
+            request.bodyToMono(String::class.java).flatMap { ServerResponse.ok().bodyValue(stock.take(work, it.length)) }
+        }
+    }
+
+    /** Like a security filter, it continues on another thread, and supplies the principal from one. */
+    @Bean
+    @Order(0)
+    fun authentication() = WebFilter { exchange, chain ->
+        val principal = Mono.delay(DELAY).map { Principal { "shop" } }
+        Mono.delay(DELAY).then(chain.filter(exchange.mutate().principal(principal).build()))
+    }
+
+    class Upload(val file: FilePart)
+
+    companion object {
+        const val FILE_NAME = "stock.txt"
+        private val DELAY = Duration.ofMillis(1)
+    }
+}
