@@ -93,12 +93,18 @@ final class Clients implements AfterEachCallback {
      * @param proxy the client's way to the server
      */
     static void endSessionForClientAlone(CuratorFramework client, TcpProxy proxy) {
+        endSessionForClientAlone(client, proxy, () -> {});
+    }
+
+    /** @param meanwhile runs before the client can connect again */
+    static void endSessionForClientAlone(CuratorFramework client, TcpProxy proxy, Runnable meanwhile) {
         try {
             ZooKeeper ended = client.getZookeeperClient().getZooKeeper();
             proxy.partition();
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> !client.getZookeeperClient().isConnected());
             ended.getTestable().injectSessionExpiration();
+            meanwhile.run();
             proxy.heal();
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> client.getZookeeperClient().isConnected()

@@ -16,12 +16,15 @@ import io.distlock.devservers.TcpProxy;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperNode;
 import io.distlock.devservers.ZooKeeperServer;
+import io.distlock.lock.spi.AcquireResult;
 import io.distlock.lock.spi.AcquireResult.Busy;
 import io.distlock.lock.spi.Owner;
 import io.distlock.tck.lock.RecordedHints;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.data.Stat;
@@ -123,9 +126,13 @@ class ZooKeeperOldSessionIT {
         take(others, holder);
         assertThat(isBusy(store, cutOff)).isTrue();
 
-        Clients.endSessionForClientAlone(client, proxy);
-        proxy.swallowNextReplyTo(cutOff.value());
-        failureOf(acquire(store, cutOff));
+        // The attempt waits for the new session, so it precedes the deletion of the old node.
+        AtomicReference<CompletionStage<AcquireResult>> attempt = new AtomicReference<>();
+        Clients.endSessionForClientAlone(client, proxy, () -> {
+            proxy.swallowNextReplyTo("anyone"); // only a creation has an access list
+            attempt.set(acquire(store, cutOff));
+        });
+        failureOf(attempt.get());
         eventually().until(() -> isBusy(store, cutOff));
         answer(release(others, holder));
 
