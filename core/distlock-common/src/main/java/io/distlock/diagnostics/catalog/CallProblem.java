@@ -442,7 +442,7 @@ public enum CallProblem implements Problem {
             "txn.autoconfigure.http.reactive.BranchWebFilter",
             "The handler of %s completed on another thread, and did no work in its distributed transaction. A rollback does not undo writes on"
                     + " other threads or through R2DBC.",
-            "If it writes, use JDBC or JPA in a handler with plain arguments and a plain result. To keep other requests off the event loop,"
+            "If it writes, call JDBC or JPA directly, in a handler with plain arguments and a plain result. To keep other requests off the event loop,"
                     + " enable virtual threads, or set an executor, without a predicate, in WebFluxConfigurer.configureBlockingExecution."),
 
     /**

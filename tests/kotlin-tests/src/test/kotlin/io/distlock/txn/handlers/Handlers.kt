@@ -13,6 +13,8 @@ import org.springframework.http.HttpStatus
 import org.springframework.http.ResponseEntity
 import org.springframework.jdbc.core.JdbcTemplate
 import org.springframework.transaction.annotation.Transactional
+import org.springframework.transaction.support.TransactionSynchronization
+import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.web.bind.annotation.CookieValue
 import org.springframework.web.bind.annotation.ExceptionHandler
 import org.springframework.web.bind.annotation.ModelAttribute
@@ -46,6 +48,15 @@ class Stock(private val jdbc: JdbcTemplate) {
     /** Also requires that the request's whole content has arrived. */
     fun take(work: Work, received: Int): String {
         require(received == work.size) { "Received $received bytes instead of ${work.size}" }
+        return take(work)
+    }
+
+    fun take(work: Work, afterCommit: () -> Unit): String {
+        TransactionSynchronizationManager.registerSynchronization(
+            object : TransactionSynchronization {
+                override fun afterCommit() = afterCommit.invoke()
+            },
+        )
         return take(work)
     }
 }

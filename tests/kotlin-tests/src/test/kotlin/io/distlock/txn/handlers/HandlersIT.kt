@@ -73,7 +73,7 @@ class HandlersIT {
         assertThat(output.all).doesNotContain(CallProblem.HANDLER_ON_OTHER_THREAD.tag())
     }
 
-    fun joins() = on(Server.entries, BLOCKING) + on(WEBFLUX, ASYNCHRONOUS + Handler("mono-body", Body.TEXT))
+    fun joins() = on(Server.entries, BLOCKING) + on(WEBFLUX, ASYNCHRONOUS + REACTIVE)
 
     @ParameterizedTest
     @MethodSource
@@ -158,6 +158,17 @@ class HandlersIT {
     }
 
     @Test
+    fun uploadCanBeStoredAfterTheCommit() {
+        val call = Call(Server.NETTY, Handler("store-after-commit", Body.FILE), SIZES.last())
+
+        shop.inTransaction(call::send)
+
+        val stored = ReactiveHandlers.stored(call.id).toFile()
+        eventually { stored.length() == SIZES.last().toLong() }
+        stored.delete()
+    }
+
+    @Test
     fun lookupsAndHandlersThatCallAServiceAreNotReported(output: CapturedOutput) {
         val stock = shop.url(Server.NETTY)
 
@@ -199,7 +210,7 @@ class HandlersIT {
 
     /** One request, whose body and response have the given size, and which writes its own row. */
     private inner class Call(private val server: Server, private val handler: Handler, private val size: Int) {
-        private val id = UUID.randomUUID().toString()
+        val id = UUID.randomUUID().toString()
 
         fun send(): ResponseEntity<String> {
             val request = shop.client.post()
@@ -269,6 +280,7 @@ class HandlersIT {
             Handler("nothing", status = 204),
         )
         val ASYNCHRONOUS = listOf("mono", "flux", "future", "suspend", "flow", "write-then-leave").map(::Handler)
+        val REACTIVE = listOf("custom-argument", "own-exchange", "many-sessions").map(::Handler) + Handler("mono-body", Body.TEXT)
         val LEAVING = listOf("subscribe-on", "with-context").map(::Handler)
 
         fun field(name: String, value: Any) = LinkedMultiValueMap<String, Any>().apply { add(name, value) }

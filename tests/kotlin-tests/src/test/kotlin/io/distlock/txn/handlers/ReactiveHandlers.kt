@@ -1,8 +1,11 @@
 package io.distlock.txn.handlers
 
+import java.nio.file.Path
 import java.security.Principal
 import java.time.Duration
 import org.springframework.context.annotation.Bean
+import org.springframework.context.annotation.Configuration
+import org.springframework.core.MethodParameter
 import org.springframework.core.annotation.Order
 import org.springframework.core.io.buffer.DataBufferUtils
 import org.springframework.http.codec.multipart.FilePart
@@ -15,11 +18,17 @@ import org.springframework.web.bind.annotation.RequestParam
 import org.springframework.web.bind.annotation.RequestPart
 import org.springframework.web.bind.annotation.RestController
 import org.springframework.web.client.RestClient
+import org.springframework.web.reactive.BindingContext
+import org.springframework.web.reactive.config.WebFluxConfigurer
 import org.springframework.web.reactive.function.server.ServerResponse
 import org.springframework.web.reactive.function.server.router
+import org.springframework.web.reactive.result.method.HandlerMethodArgumentResolver
+import org.springframework.web.reactive.result.method.annotation.ArgumentResolverConfigurer
 import org.springframework.web.server.ServerWebExchange
+import org.springframework.web.server.ServerWebExchangeDecorator
 import org.springframework.web.server.WebFilter
 import org.springframework.web.server.WebSession
+import reactor.core.publisher.Flux
 import reactor.core.publisher.Mono
 
 /** The handlers with WebFlux's own types. */
@@ -62,6 +71,21 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
         return stock.take(work, DataBufferUtils.join(file.content()).block()!!.readableByteCount())
     }
 
+    @PostMapping("/custom-argument")
+    fun customArgument(work: Work, tenant: Tenant) = stock.take(work)
+
+    @PostMapping("/own-exchange")
+    fun ownExchange(work: Work, exchange: OwnExchange) = stock.take(work)
+
+    @PostMapping("/many-sessions")
+    fun manySessions(work: Work, exchange: ServerWebExchange): Mono<String> =
+        Flux.range(0, 200).flatMap { exchange.session }.then(Mono.fromCallable { stock.take(work) })
+
+    /** The callback runs after the outcome, and so after the response. */
+    @PostMapping("/store-after-commit")
+    fun storeAfterCommit(work: Work, @RequestPart file: FilePart): String =
+        stock.take(work) { file.transferTo(stored(work.id)).block() }
+
     @GetMapping("/wait")
     fun waitInGet(): Mono<Long> = Mono.delay(DELAY)
 
@@ -84,7 +108,24 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
     @Order(0)
     fun authentication() = WebFilter { exchange, chain ->
         val principal = Mono.delay(DELAY).map { Principal { "shop" } }
-        Mono.delay(DELAY).then(chain.filter(exchange.mutate().principal(principal).build()))
+        val authenticated = exchange.mutate().principal(principal).build()
+        val isOwn = exchange.request.path.value() == "/own-exchange"
+        Mono.delay(DELAY).then(chain.filter(if (isOwn) OwnExchange(authenticated) else authenticated))
+    }
+
+    class OwnExchange(exchange: ServerWebExchange) : ServerWebExchangeDecorator(exchange)
+
+    class Tenant(val name: String)
+
+    /** Looks up an argument on another thread. */
+    @Configuration(proxyBeanMethods = false)
+    class Tenants : WebFluxConfigurer, HandlerMethodArgumentResolver {
+        override fun configureArgumentResolvers(configurer: ArgumentResolverConfigurer) = configurer.addCustomResolver(this)
+
+        override fun supportsParameter(parameter: MethodParameter) = parameter.parameterType == Tenant::class.java
+
+        override fun resolveArgument(parameter: MethodParameter, context: BindingContext, exchange: ServerWebExchange): Mono<Any> =
+            Mono.delay(DELAY).map { Tenant("shop") }
     }
 
     class Upload(val file: FilePart)
@@ -92,5 +133,7 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
     companion object {
         const val FILE_NAME = "stock.txt"
         private val DELAY = Duration.ofMillis(1)
+
+        fun stored(id: String): Path = Path.of("target", "upload-$id")
     }
 }

@@ -1,36 +1,32 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilterChain;
-import reactor.core.Fuseable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
-import reactor.util.context.ContextView;
 
 /**
  * The thread to which the transaction of an incoming call is bound. Thread-safe.
  *
  * <p>Spring invokes a handler on the thread that delivers its last argument, and has no hook in between. The request therefore returns to
- * this thread after the last filter, and after each asynchronous source of arguments that the exchange offers.
+ * this thread after the last filter, and after each asynchronous source of arguments: those of the exchange, and custom resolvers.
  */
 final class BranchThread {
 
     private static final String ATTRIBUTE = BranchThread.class.getName();
-    private static final int TASKS_MAX = 100;
     private static final Runnable WAKE_UP = () -> {};
 
     private final Thread thread = Thread.currentThread();
-    private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
+    private final BlockingQueue<Runnable> tasks =
+            new LinkedBlockingQueue<>(); // at most one for each subscription of the request
     private final Scheduler scheduler = Schedulers.fromExecutor(this::execute);
     private volatile boolean isClosed;
     private volatile boolean hasCompletedElsewhere;
@@ -53,13 +49,13 @@ final class BranchThread {
         return Mono.defer(() -> own.isCurrent() ? handling : handling.subscribeOn(own.scheduler));
     }
 
-    /** The filters supply the principal, so only the last one can decorate it. A constant changes no thread. */
+    /** Filters supply the principal, so the last one decorates it. An application's own exchange stays, because a handler can declare its type. */
     private static ServerWebExchange withReturningPrincipal(ServerWebExchange exchange) {
-        return exchange.getPrincipal() instanceof Fuseable.ScalarCallable
-                ? exchange
-                : exchange.mutate()
+        return exchange.getClass().getName().startsWith("org.springframework.")
+                ? exchange.mutate()
                         .principal(returning(exchange.getPrincipal()))
-                        .build();
+                        .build()
+                : exchange;
     }
 
     /**
@@ -67,26 +63,16 @@ final class BranchThread {
      * {@code block()} subscribes without the request's context, so it does not wait for its own thread.
      */
     static <T> Mono<T> returning(Mono<T> source) {
-        return Mono.deferContextual(context -> source.publishOn(schedulerFor(context)));
-    }
-
-    /** See {@link #returning(Mono)}. */
-    static <T> Flux<T> returning(Flux<T> source) {
-        return Flux.deferContextual(context -> source.publishOn(schedulerFor(context)));
-    }
-
-    private static Scheduler schedulerFor(ContextView context) {
-        return context.<BranchThread>getOrEmpty(BranchThread.class)
+        return Mono.deferContextual(context -> context.<BranchThread>getOrEmpty(BranchThread.class)
                 .filter(BranchThread::isCurrent)
-                .map(own -> own.scheduler)
-                .orElseGet(Schedulers::immediate);
+                .map(own -> source.publishOn(own.scheduler))
+                .orElse(source));
     }
 
     /** Runs the tasks that other threads hand back, until the request has been handled. */
     void workUntil(CompletableFuture<?> handled, Supplier<Duration> remaining)
             throws InterruptedException, TimeoutException {
-        // Wakes this thread. If the queue is full, another task does.
-        handled.whenComplete((done, failure) -> tasks.offer(WAKE_UP));
+        handled.whenComplete((done, failure) -> tasks.add(WAKE_UP));
         while (!handled.isDone()) {
             Runnable task = tasks.poll(remaining.get().toNanos(), TimeUnit.NANOSECONDS);
             if (task == null) {
@@ -110,9 +96,10 @@ final class BranchThread {
     private void execute(Runnable task) {
         if (isCurrent()) {
             task.run();
-        } else if (!tasks.offer(task)) {
-            throw new RejectedExecutionException("Too many tasks wait for the thread that works on this call");
-        } else if (isClosed) {
+            return;
+        }
+        tasks.add(task);
+        if (isClosed) {
             handOver();
         }
     }

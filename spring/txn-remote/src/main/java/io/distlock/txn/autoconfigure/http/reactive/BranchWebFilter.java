@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,7 +88,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
 
     private Mono<Void> serve(ServerWebExchange exchange, String path) {
         ServerHttpRequest request = exchange.getRequest();
-        return Mono.deferContextual(context -> Mono.fromCompletionStage(() -> {
+        return Mono.deferContextual(context -> await(() -> {
                     try (CallerContext.Scope scope = CallerContext.open(context)) {
                         return branches.serve(
                                 request.getMethod().name(),
@@ -113,7 +114,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
     }
 
     private Mono<Void> join(ServerWebExchange exchange, WebFilterChain chain, List<String> contexts) {
-        return Mono.fromCompletionStage(() -> branches.join(contexts))
+        return await(() -> branches.join(contexts))
                 .onErrorComplete(IllegalStateException.class)
                 .map(result -> result instanceof JoinResult.Joined joined
                         ? work(
@@ -127,6 +128,11 @@ final class BranchWebFilter implements WebFilter, Ordered {
                 .flatMap(handling -> handling);
     }
 
+    /** A caller that disconnects cancels the subscription, but these stages cannot be cancelled. */
+    private static <T> Mono<T> await(Supplier<CompletionStage<T>> stage) {
+        return Mono.fromFuture(() -> stage.get().toCompletableFuture(), true);
+    }
+
     // -- the work
 
     private Mono<Void> work(
@@ -135,16 +141,14 @@ final class BranchWebFilter implements WebFilter, Ordered {
         BufferedServerResponse response = new BufferedServerResponse(exchange.getResponse(), limits.responseBytesMax());
         return BufferedServerResponse.bytesOf(exchange.getRequest().getBody(), limits.requestBytesMax())
                 .defaultIfEmpty(new byte[0])
-                .flatMap(body -> Mono.usingWhen(
-                        Mono.fromSupplier(() -> new BufferedExchange(exchange, body, response, codecs.get())),
-                        buffered -> Mono.deferContextual(context -> Mono.fromCallable(() -> {
-                                    begun.set(true);
-                                    try (CallerContext.Scope scope = CallerContext.open(context)) {
-                                        return perform(branch, buffered, chain, context);
-                                    }
-                                })
-                                .subscribeOn(scheduler)),
-                        BufferedExchange::cleanupMultipart))
+                .map(body -> new BufferedExchange(exchange, body, response, codecs.get()))
+                .flatMap(buffered -> Mono.deferContextual(context -> Mono.fromCallable(() -> {
+                            begun.set(true);
+                            try (CallerContext.Scope scope = CallerContext.open(context)) {
+                                return perform(branch, buffered, chain, context);
+                            }
+                        })
+                        .subscribeOn(scheduler)))
                 .doOnError(failure -> abandonUnless(begun, branch, failure))
                 .doOnCancel(
                         () -> abandonUnless(begun, branch, new CancellationException("The caller has disconnected")))

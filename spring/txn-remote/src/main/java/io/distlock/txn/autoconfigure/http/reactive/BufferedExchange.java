@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import java.security.Principal;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.codec.multipart.Part;
@@ -16,8 +17,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * An exchange whose data does not move a handler off its {@link BranchThread}. The request body is in memory, and the parts and the session
- * return to that thread. For one request.
+ * An exchange whose data does not move a handler off its {@link BranchThread}. The request body is in memory, and the parts, the principal and
+ * the session return to that thread. For one request.
  */
 final class BufferedExchange extends ServerWebExchangeDecorator {
 
@@ -45,7 +46,9 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
         this.response = response;
         this.parser = new DefaultServerWebExchange(
                 request, response, unused -> Mono.empty(), codecs, new AcceptHeaderLocaleContextResolver());
-        this.parts = parser.getMultipartData().map(BufferedExchange::returning).cache();
+        this.parts = Mono.usingWhen(
+                        parser.getMultipartData(), BufferedExchange::inMemory, read -> parser.cleanupMultipart())
+                .cache();
     }
 
     @Override
@@ -56,6 +59,11 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
     @Override
     public BufferedServerResponse getResponse() {
         return response;
+    }
+
+    @Override
+    public <T extends Principal> Mono<T> getPrincipal() {
+        return BranchThread.returning(super.getPrincipal());
     }
 
     @Override
@@ -73,14 +81,10 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
         return BranchThread.returning(parts);
     }
 
-    @Override
-    public Mono<Void> cleanupMultipart() {
-        return parser.cleanupMultipart();
-    }
-
-    private static MultiValueMap<String, Part> returning(MultiValueMap<String, Part> parts) {
-        MultiValueMap<String, Part> decorated = new LinkedMultiValueMap<>();
-        parts.forEach((name, values) -> values.forEach(part -> decorated.add(name, ReturningPart.of(part))));
-        return decorated;
+    private static Mono<MultiValueMap<String, Part>> inMemory(MultiValueMap<String, Part> parts) {
+        return Flux.fromIterable(parts.values())
+                .flatMapIterable(named -> named)
+                .concatMap(BufferedPart::of)
+                .collect(LinkedMultiValueMap::new, (copies, part) -> copies.add(part.name(), part));
     }
 }

@@ -51,8 +51,8 @@ public final class HttpBranchWebFluxAutoConfiguration {
     }
 
     @Bean
-    BranchBlockingExecution httpBranchBlockingExecution(BeanFactory beans) {
-        return new BranchBlockingExecution(beans);
+    BranchThreadConfigurer httpBranchThreadConfigurer(BeanFactory beans) {
+        return new BranchThreadConfigurer(beans);
     }
 
     @Bean
