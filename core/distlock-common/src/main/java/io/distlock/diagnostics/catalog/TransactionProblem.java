@@ -105,6 +105,22 @@ public enum TransactionProblem implements Problem {
             "%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default.",
             "Set rollbackFor = Exception.class, or noRollbackFor if this is intended"),
 
+    /**
+     * Advice inside the transaction, such as a Resilience4j or Sentinel fallback or {@code @Recover}, replaced the exception of an annotated
+     * method with a result. The transaction commits the writes that preceded the exception, including those of called services.
+     *
+     * <p>A successful retry is not reported, provided that a custom {@code MethodInterceptor} calls {@code invocableClone()} for each attempt.
+     * A fallback on a handler without {@code @DistributedTransaction} is not detected.
+     */
+    HIDDEN_EXCEPTION(
+            "txn.hidden-exception",
+            WARN,
+            "txn.autoconfigure.interceptor.HiddenExceptionCheck",
+            "%s threw %s, but a fallback or other advice on that method returned a result instead. The exception therefore does not roll back"
+                    + " the writes of its distributed transaction.",
+            "Move the fallback to a method of another bean that calls this one. If the writes should commit, list the exception in"
+                    + " noRollbackFor"),
+
     /** An annotated method returns a future that is not complete. Its transaction rolls back, but the work on other threads is not undone. */
     INCOMPLETE_FUTURE(
             "txn.incomplete-future",

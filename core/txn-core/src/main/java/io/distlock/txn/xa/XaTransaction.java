@@ -133,6 +133,11 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return resources.values().stream().anyMatch(EnlistedConnection.class::isInstance);
     }
 
+    /** Counts the enlisted connections. */
+    public long connectionCount() {
+        return writes().count();
+    }
+
     /** Whether enlisted connections have executed writes, all of which failed or were rolled back to a savepoint. */
     public boolean areWritesUndone() {
         return writes().anyMatch(EnlistedWrites::wasAttempted) && writes().noneMatch(EnlistedWrites::remains);

@@ -78,7 +78,9 @@ final class DistributedTransactionInterceptor extends TransactionInterceptor {
                 key.ifPresent(value -> ThreadTransaction.current()
                         .ifPresent(current ->
                                 TransactionDetails.of(current.transaction()).setBusinessKey(value)));
-                return invocation.proceed();
+                Object result = invocation.proceed();
+                HiddenExceptionCheck.returned(invocation, targetClass, attribute);
+                return result;
             });
         } catch (RuntimeException e) {
             if (!started.get()) {

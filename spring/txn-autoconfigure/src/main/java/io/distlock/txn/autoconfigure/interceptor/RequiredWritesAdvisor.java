@@ -16,8 +16,8 @@ import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostP
 import org.springframework.core.env.Environment;
 
 /**
- * Adds the names of {@code writesTo} to the current transaction when the body of a method begins. It is the innermost advice, so a call that
- * other advice replays or rejects requires nothing. Thread-safe.
+ * The innermost advice of each annotated method. It adds the names of {@code writesTo} to the current transaction when the body begins, so a
+ * call that other advice replays or rejects requires nothing. It also lets {@link HiddenExceptionCheck} see how the body ends. Thread-safe.
  */
 public final class RequiredWritesAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
@@ -34,17 +34,20 @@ public final class RequiredWritesAdvisor extends StaticMethodMatcherPointcutAdvi
                 return invocation.proceed(); // a second proxy creator has applied this advisor again
             }
             List<String> names = services.of(invocation.getMethod(), AopUtils.getTargetClass(target));
-            beans.getBean(SpringTransactionCoordinator.class)
-                    .current()
-                    .flatMap(RequiredWrites::of)
-                    .ifPresent(writes -> writes.add(names));
-            return invocation.proceed();
+            if (!names.isEmpty()) {
+                beans.getBean(SpringTransactionCoordinator.class)
+                        .current()
+                        .flatMap(RequiredWrites::of)
+                        .ifPresent(writes -> writes.add(names));
+            }
+            return HiddenExceptionCheck.runBody(invocation);
         });
     }
 
     @Override
     public boolean matches(Method method, Class<?> targetClass) {
-        return !RequiredServices.declaredOn(method, targetClass).isEmpty();
+        return DistributedTransactionAttributeSource.findAnnotation(method, targetClass)
+                .isPresent();
     }
 
     void validate(Method method, Class<?> targetClass) {

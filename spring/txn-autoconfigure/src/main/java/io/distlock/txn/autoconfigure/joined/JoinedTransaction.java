@@ -12,6 +12,7 @@ import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.synchronization.SavedSynchronizations;
 import io.distlock.txn.conflict.RowChanges;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.JoinedPool;
@@ -238,6 +239,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     public boolean mayHaveWritten(boolean hasBranches, boolean isServerError) {
         work.verifyWrites();
         return hasUncommittedWrites(hasBranches);
+    }
+
+    @Override
+    public boolean commitsChanges(AdoptingTransaction distributed) {
+        return !rowChanges().equals(RowChanges.Count.NONE) || work.otherBranches() > 0;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.manager;
 
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.conflict.RowChanges;
+import io.distlock.txn.engine.AdoptingTransaction;
 import java.util.function.Predicate;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
@@ -50,6 +51,11 @@ public interface ConnectionWork extends JoinedResource {
     /** Counts the statements that have certainly written in a branch; zero in a mode that does not read SQL. */
     default int writeCount() {
         return 0;
+    }
+
+    /** Whether a commit may change anything. A mode that reads SQL disregards writes that were undone or matched no row. */
+    default boolean commitsChanges(AdoptingTransaction distributed) {
+        return hasUncommittedWrites(distributed.pendingBranches() > 0);
     }
 
     // -- caches

@@ -68,6 +68,14 @@ final class JtaWork implements ConnectionWork {
         return hasBranches || transaction.hasConnections();
     }
 
+    /** Each connection has a branch, even if it only reads. */
+    @Override
+    public boolean commitsChanges(AdoptingTransaction distributed) {
+        int branches =
+                distributed.pendingBranches() + (distributed.localBranch().isPresent() ? 1 : 0);
+        return !rowChanges().equals(RowChanges.Count.NONE) || branches > transaction.connectionCount();
+    }
+
     @Override
     public RowChanges.Count rowChanges() {
         return transaction.rowChanges();
