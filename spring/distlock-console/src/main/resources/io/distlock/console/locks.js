@@ -186,6 +186,7 @@ export const locks = {
     },
 
     tick() {
+        this.showHeadline();
         for (const part of this.body.shown?.values() ?? []) {
             part.tick();
         }

@@ -136,6 +136,11 @@ function placesOf(branches) {
     return [...new Set(branches.map(placeOf))].join(', ');
 }
 
+/** A kept decision is listed, but not counted. */
+function isInProgress(transaction) {
+    return transaction.situation.urgency !== KEPT;
+}
+
 function needsAttention(transaction) {
     return transaction.situation.urgency > 1;
 }
@@ -172,7 +177,7 @@ export const transactions = {
 
     badge() {
         const urgent = this.data.all.filter(needsAttention).length;
-        return {text: (urgent || this.data.all.length).toLocaleString('en') + (this.data.notes.length ? '+' : ''), isUrgent: urgent > 0 || this.data.hasErrors};
+        return {text: (urgent || this.data.all.filter(isInProgress).length).toLocaleString('en') + (this.data.notes.length ? '+' : ''), isUrgent: urgent > 0 || this.data.hasErrors};
     },
 
     create(place) {
@@ -193,7 +198,7 @@ export const transactions = {
     show() {
         const {all, notes, filter} = this.data;
         const urgent = all.filter(needsAttention).length;
-        const running = all.filter(transaction => transaction.situation.urgency !== KEPT).length;
+        const running = all.filter(isInProgress).length;
         write(this.headline, urgent ? `${count(urgent, 'transaction needs attention', 'transactions need attention')}`
             : running ? `${count(running, 'transaction')} in progress` : 'Transactions');
         write(this.subline, !urgent ? '' : all.some(transaction => transaction.situation.urgency === NEEDS_A_PERSON) ? 'A heuristic outcome requires a manual check of the data. Recovery retries the other transactions.'
@@ -337,7 +342,7 @@ function phases(transaction) {
                 .map(name => element('th', {scope: 'col'}, name)))),
         element('tbody', {}, branches.map((branch, index) => element('tr', {},
             element('th', {scope: 'row'}, element('bdi', {}, placeOf(branch)),
-                element('span', {class: 'thread'}, branch.target ? visible(branch.handler ?? 'another service')
+                element('span', {class: 'thread'}, branch.handler ? visible(branch.handler) : branch.target ? 'another service'
                     : branch.database ? 'database of this service' : 'this service')),
             element('td', {'data-label': 'Prepare'}, step(vote(branch))),
             index === 0 ? element('td', {class: 'decision', rowspan: branches.length}, decision()) : null,

@@ -18,9 +18,11 @@ import io.distlock.lock.engine.LockEngine;
 import io.distlock.lock.engine.LockEngineOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +196,34 @@ class SecuredConsoleIT {
         listingReturns(listing.formatted("PT1S"));
 
         assertThat(page.locator("tbody .low")).containsText("not renewed");
+    }
+
+    @Test
+    void headlineAgesWithItsRowBetweenRefreshes() {
+        Instant since = Instant.parse("2020-01-01T00:00:00Z");
+        page.clock().setFixedTime(since.plusSeconds(7).toEpochMilli());
+        String listing =
+                """
+                {"locks":[{"store":"redis","name":"export","key":"a","path":"export/a","holder":"orders@other:1 main",
+                "since":"%s","token":7,"waiters":1}]}"""
+                        .formatted(since);
+        // Later refreshes get no response, and no response has a Date header that would adjust the console's clock.
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        page.route(Pattern.compile("/actuator/locks"), route -> {
+            if (isFirst.get()) {
+                isFirst.set(!STORE_LISTING.matcher(route.request().url()).find());
+                route.fulfill(new Route.FulfillOptions()
+                        .setContentType("application/json")
+                        .setBody(listing));
+            }
+        });
+        open("locks");
+        assertThat(page.locator(".subline")).containsText("for 7 s");
+
+        page.clock().setFixedTime(since.plusSeconds(11).toEpochMilli());
+
+        assertThat(page.locator("tbody tr")).containsText("11 s ago");
+        assertThat(page.locator(".subline").textContent()).contains("for 11 s");
     }
 
     private void hold(LockManager process, String name, String key, int leaseSeconds) {

@@ -26,7 +26,8 @@ class WaitingBranchIT {
     private static final String TRANSACTION =
             """
             {"id": "%s", "log": "default", "state": "in-doubt",
-             "branches": [{"branch": "1.7.1", "participant": "stock:dataSource", "state": "in-doubt", "preparedFor": "PT2M"}],
+             "branches": [{"branch": "1.7.1", "participant": "stock:dataSource", "state": "in-doubt", "preparedFor": "PT2M",
+                           "database": "stock:dataSource", "handler": "POST /deduct"}],
              "waitingFor": {"service": "order", "advice": "Start an instance of it."}}"""
                     .formatted(ID);
 
@@ -46,6 +47,7 @@ class WaitingBranchIT {
 
             Locator details = page.getByRole(AriaRole.DIALOG);
             assertThat(details).containsText("Waiting for service order.");
+            assertThat(details.locator(".phases tbody th")).containsText("POST /deduct");
             assertThat(details).not().containsText(Pattern.compile("Resolve|access=unrestricted"));
         }
     }
@@ -107,6 +109,7 @@ class WaitingBranchIT {
             Assertions.assertThat(page.locator(".transactions li").textContent())
                     .contains("Unconfirmed", "without a confirmation from account", "needs no action");
             assertThat(page.locator("h1")).hasText("Transactions");
+            assertThat(page.locator("a[aria-current=page]")).hasText(Pattern.compile("^Transactions\\s*0$"));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,7 @@ final class IncomingCalls {
     /**
      * A delivery that has voted.
      *
+     * @param handler the name of the call
      * @param numbers those of its votes for work in this service
      * @param deadlineNanos by when its transaction had to be decided
      * @param branches its branches in this service
@@ -42,6 +44,7 @@ final class IncomingCalls {
      */
     private record Voted(
             String delivery,
+            String handler,
             Set<String> numbers,
             long deadlineNanos,
             List<BranchId> branches,
@@ -89,7 +92,14 @@ final class IncomingCalls {
         end(work);
 
         voted.computeIfAbsent(work.id(), id -> new ArrayList<>(1))
-                .add(new Voted(work.branch().branch(), work.votedNumbers(), deadlineNanos, prepared, prepared, false));
+                .add(new Voted(
+                        work.branch().branch(),
+                        work.options().name(),
+                        work.votedNumbers(),
+                        deadlineNanos,
+                        prepared,
+                        prepared,
+                        false));
         while (voted.size() > votedMax) {
             voted.remove(voted.keySet().iterator().next());
         }
@@ -108,7 +118,15 @@ final class IncomingCalls {
                         .filter(branch -> !taken.contains(branch))
                         .toList();
                 deliveries.set(
-                        i, new Voted(one.delivery(), one.numbers(), one.deadlineNanos(), one.branches(), left, true));
+                        i,
+                        new Voted(
+                                one.delivery(),
+                                one.handler(),
+                                one.numbers(),
+                                one.deadlineNanos(),
+                                one.branches(),
+                                left,
+                                true));
                 return taken;
             }
         }
@@ -168,6 +186,14 @@ final class IncomingCalls {
         return voted.getOrDefault(branch.transaction(), List.of()).stream()
                 .anyMatch(one ->
                         one.excludes(branch) || (branch.isBelow(one.delivery()) && nowNanos - one.deadlineNanos() > 0));
+    }
+
+    /** Returns the handler that prepared a branch, if this instance remembers its vote. */
+    synchronized Optional<String> handlerOf(BranchId branch) {
+        return voted.getOrDefault(branch.transaction(), List.of()).stream()
+                .filter(one -> one.branches().contains(branch))
+                .map(Voted::handler)
+                .findFirst();
     }
 
     /** How many transactions have calls here. */

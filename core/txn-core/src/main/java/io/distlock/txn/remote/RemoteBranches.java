@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -161,6 +162,11 @@ public final class RemoteBranches {
     public boolean isOverdue(BranchId branch) {
         return incomingCalls.isOverdue(
                 branch, runtime.nanoTime().getAsLong() - options.clockSkew().toNanos());
+    }
+
+    /** Returns the handler of the call for which this instance prepared a branch; empty once the call is released. */
+    public Optional<String> handlerOf(BranchId branch) {
+        return incomingCalls.handlerOf(branch);
     }
 
     /**

@@ -6,8 +6,10 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
@@ -40,6 +42,7 @@ public final class DistributedTransactionEndpointAutoConfiguration {
             ObjectProvider<SanitizingFunction> sanitizers,
             ObjectProvider<EndpointAccessResolver> access,
             ObjectProvider<ParticipantSource> sources,
+            ObjectProvider<IncomingBranches> incoming,
             Environment environment,
             ApplicationEventPublisher publisher) {
         SchemaInitialization branchTable = SchemaInitialization.of(
@@ -51,7 +54,9 @@ public final class DistributedTransactionEndpointAutoConfiguration {
                         engines,
                         new BranchArguments(
                                 properties, sanitizers.orderedStream().toList()),
-                        new TransactionDescriptions(engines, sources::orderedStream),
+                        new TransactionDescriptions(engines, sources::orderedStream, branch -> Optional.ofNullable(
+                                        incoming.getIfAvailable())
+                                .flatMap(calls -> calls.handlerOf(branch))),
                         new BoundedQueries(threads, QUERY_TIMEOUT, System::nanoTime),
                         readOnly),
                 new ForcedResolutions(InstantSource.system()),

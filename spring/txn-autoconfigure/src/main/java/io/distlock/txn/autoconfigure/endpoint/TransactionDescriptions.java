@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
+import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.RunningEngine;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,8 +37,14 @@ final class TransactionDescriptions {
 
     private final TransactionEngines engines;
     private final Supplier<Stream<ParticipantSource>> sources;
+    private final Function<BranchId, Optional<String>> handlers;
 
-    TransactionDescriptions(TransactionEngines engines, Supplier<Stream<ParticipantSource>> sources) {
+    /** @param handlers finds the handler of the incoming call that prepared a branch */
+    TransactionDescriptions(
+            TransactionEngines engines,
+            Supplier<Stream<ParticipantSource>> sources,
+            Function<BranchId, Optional<String>> handlers) {
+        this.handlers = handlers;
         this.engines = engines;
         this.sources = sources;
     }
@@ -61,8 +69,8 @@ final class TransactionDescriptions {
                 .map(TransactionDetails::of)
                 .orElseGet(TransactionDetails::new);
         TransactionView described = view.mapBranches(branch -> branch.with(
-                resources.contains(branch.participant())
-                        ? new Role(null, branch.participant(), null, flag(branch.isPrepared()))
+                branch.target() == null || resources.contains(branch.participant())
+                        ? ownRole(branch, id, resources.contains(branch.participant()))
                         : roleOfCall(branch, view, details)));
         Title kept = engines.history().unconfirmed(id).orElse(null);
         if (kept != null) {
@@ -75,10 +83,15 @@ final class TransactionDescriptions {
         return initiator.isEmpty() ? described : described.with(view.name(), origin);
     }
 
+    private Role ownRole(Branch branch, TransactionId id, boolean isResource) {
+        return new Role(
+                handlers.apply(branch.id(id)).orElse(null),
+                isResource ? branch.participant() : null,
+                null,
+                flag(isResource && branch.isPrepared()));
+    }
+
     private static Role roleOfCall(Branch branch, TransactionView view, TransactionDetails details) {
-        if (branch.target() == null) {
-            return new Role(null, null, null, null);
-        }
         Matcher number = DIRECT_CALL.matcher(branch.branch());
         boolean isPlaceholder = isPlaceholder(branch, view);
         return new Role(

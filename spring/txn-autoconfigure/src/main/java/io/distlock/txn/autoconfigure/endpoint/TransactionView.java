@@ -184,7 +184,7 @@ record TransactionView(
     /**
      * What a branch stands for. Flags are true or null.
      *
-     * @param handler the request of a call that this process made
+     * @param handler the request of a call that this process made, or the handler in which it prepared the branch
      * @param database the name of a resource of this service
      * @param placeholder whether it has no work of its own, and another branch shows the state of its call
      * @param holdsLocks whether it is prepared in an XA resource or in another service, where it can hold row locks

@@ -168,6 +168,12 @@ public final class IncomingBranches implements TransactionEngineCustomizer {
         return present != null && present.branches().isOverdue(branch);
     }
 
+    /** See {@link RemoteBranches#handlerOf}. */
+    public Optional<String> handlerOf(BranchId branch) {
+        return Optional.ofNullable(serving)
+                .flatMap(present -> present.branches().handlerOf(branch));
+    }
+
     /** Lists this instance's prepared branches, except those that recovery fails to complete. */
     public CompletionStage<List<BranchId>> completingBranches() {
         Serving present = serving;

@@ -171,7 +171,9 @@ class InitiatorOutageIT {
 
         eventually(() -> assertThat(show(stock, branch))
                 .contains("\"waitingFor\":{\"service\":\"order\"", "Start an instance", "preparedFor", "lastError")
+                .contains("\"handler\":\"POST /reservations\"")
                 .doesNotContain(", at "));
+        assertThat(show(sibling, branch)).doesNotContain("handler");
         assertThat(get(stock, "health/transactions")).contains("\"waitingFor\":[\"order\"]");
         try (ConfigurableApplicationContext unused = start("stock", "stock_db")) { // it has not warned yet
             eventually(() -> assertThat(log.getAll().lines())
