@@ -16,12 +16,20 @@ final class ClientVisibleCause {
     private ClientVisibleCause() {}
 
     static String of(Throwable thrown) {
-        Throwable cause =
-                thrown.getClass().getName().equals("jakarta.servlet.ServletException") && thrown.getCause() != null
-                        ? thrown.getCause()
-                        : thrown;
+        Throwable cause = unwrap(thrown);
         String detail = HAS_SPRING_WEB ? Web.detailOf(cause) : null;
         return ClassUtils.getShortName(cause.getClass()) + (detail == null ? "" : ": " + detail);
+    }
+
+    /** Whether the description has more than the type. */
+    static boolean hasDetail(Throwable thrown) {
+        return HAS_SPRING_WEB && Web.detailOf(unwrap(thrown)) != null;
+    }
+
+    private static Throwable unwrap(Throwable thrown) {
+        return thrown.getClass().getName().equals("jakarta.servlet.ServletException") && thrown.getCause() != null
+                ? thrown.getCause()
+                : thrown;
     }
 
     private static final class Web {

@@ -88,7 +88,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
-        rollbackCause().ifPresentOrElse(this::logRollback, this::logServerError);
+        rollbackCause().ifPresentOrElse(this::logRollback, this::logFailure);
         Stream.concat(failure.stream(), rollbackCause().stream()).forEach(cause -> Rejections.record(this, cause));
         return new IncomingBranches.Done(vote, branch.writesHeader(causeForCallers()), failure);
     }
@@ -125,11 +125,11 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         }
     }
 
-    /** Callers see only the class of an unexpected exception, and the server logs it without the transaction's ID. */
-    private void logServerError() {
+    /** Logs an exception whose message the callers do not see, because no other log line has the transaction's ID. */
+    private void logFailure() {
         details()
                 .exception()
-                .filter(any -> responseStatus >= SERVER_ERROR)
+                .filter(exception -> responseStatus >= SERVER_ERROR || !ClientVisibleCause.hasDetail(exception))
                 .ifPresent(exception -> log.atInfo().log(() -> "%s failed without changes in branch %s: %s"
                         .formatted(OutsideText.of(request.description()), branch(), Printable.of(exception))));
     }
