@@ -5,30 +5,43 @@ import io.distlock.txn.engine.RequiredWrites;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /**
  * The innermost advice of each annotated method. It adds the names of {@code writesTo} to the current transaction when the body begins, so a
  * call that other advice replays or rejects requires nothing. It also lets {@link HiddenExceptionCheck} see how the body ends. Thread-safe.
  */
-public final class RequiredWritesAdvisor extends StaticMethodMatcherPointcutAdvisor {
+public final class RequiredWritesAdvisor implements PointcutAdvisor, Ordered {
 
-    private static final long serialVersionUID = 1L;
+    private final RequiredServices services;
+    private final MethodInterceptor advice;
 
-    private final transient RequiredServices services;
+    /** A separate object, because an application can inject its only {@code Pointcut} bean by type. */
+    private final StaticMethodMatcherPointcut pointcut = new StaticMethodMatcherPointcut() {
+
+        @Override
+        public boolean matches(Method method, Class<?> targetClass) {
+            return DistributedTransactionAttributeSource.findAnnotation(method, targetClass)
+                    .isPresent();
+        }
+    };
 
     public RequiredWritesAdvisor(BeanFactory beans, Environment environment) {
         this.services = new RequiredServices(beans, environment);
-        setClassFilter(DistributedTransactionAttributeSource::isCandidate);
-        setAdvice((MethodInterceptor) invocation -> {
+        pointcut.setClassFilter(DistributedTransactionAttributeSource::isCandidate);
+        this.advice = invocation -> {
             Object target = Objects.requireNonNull(invocation.getThis());
             if (target instanceof Advised inner && inner.indexOf(this) >= 0) {
                 return invocation.proceed(); // a second proxy creator has applied this advisor again
@@ -41,13 +54,22 @@ public final class RequiredWritesAdvisor extends StaticMethodMatcherPointcutAdvi
                         .ifPresent(writes -> writes.add(names));
             }
             return HiddenExceptionCheck.runBody(invocation);
-        });
+        };
     }
 
     @Override
-    public boolean matches(Method method, Class<?> targetClass) {
-        return DistributedTransactionAttributeSource.findAnnotation(method, targetClass)
-                .isPresent();
+    public Pointcut getPointcut() {
+        return pointcut;
+    }
+
+    @Override
+    public Advice getAdvice() {
+        return advice;
+    }
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
     }
 
     void validate(Method method, Class<?> targetClass) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -61,6 +62,12 @@ class WritesToTests {
         runner.withPropertyValues("names=STOCK, Account,", "distlock.strict=false")
                 .run(context -> assertThatThrownBy(context.getBean(Orders.class)::place)
                         .hasMessageContainingAll(MISSING, "'STOCK'", "'Account'"));
+    }
+
+    @Test
+    void applicationCanInjectItsOnlyPointcutByType() {
+        runner.withBean("audited", Pointcut.class, () -> Pointcut.TRUE)
+                .run(context -> assertThat(context).hasSingleBean(Pointcut.class));
     }
 
     @Test
