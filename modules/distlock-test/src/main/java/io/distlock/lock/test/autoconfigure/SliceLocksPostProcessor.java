@@ -2,6 +2,7 @@ package io.distlock.lock.test.autoconfigure;
 
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockStoreFactory;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
@@ -50,6 +51,12 @@ record SliceLocksPostProcessor(Environment environment) implements BeanFactoryPo
                 if (method != null && IMPORTED.contains(method.getDeclaringClassName())) {
                     ((BeanDefinitionRegistry) beans).removeBeanDefinition(name);
                 }
+            }
+        }
+        // The slice may inject the properties, or lack the values of their placeholders.
+        for (String name : beans.getBeanNamesForType(DistlockProperties.class, true, false)) {
+            if (beans.containsBeanDefinition(name)) {
+                beans.getBeanDefinition(name).setLazyInit(true);
             }
         }
     }

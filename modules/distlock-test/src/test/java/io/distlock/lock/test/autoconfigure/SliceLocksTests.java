@@ -8,6 +8,7 @@ import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
+import io.distlock.lock.autoconfigure.DistlockProperties;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,16 +19,19 @@ import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Profile;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** A slice gets locks, unless it has made its own arrangements. */
 @SpringJUnitConfig(SliceLocksTests.Slice.class)
 @OverrideAutoConfiguration(enabled = false)
+@TestPropertySource(properties = "distlock.lease-time=${UNRESOLVED_LEASE}")
 class SliceLocksTests {
 
     private final ApplicationContextRunner empty =
@@ -53,6 +57,11 @@ class SliceLocksTests {
     void mockedManagerIsLeftAlone(@Autowired Job job) {
         assertThat(job.isLocked()).isFalse();
         verifyNoInteractions(mocked);
+    }
+
+    @Test
+    void unusedPropertiesAreKeptButNotBound(ApplicationContext context) {
+        assertThat(context.getBeanNamesForType(DistlockProperties.class)).hasSize(1);
     }
 
     @Test
