@@ -89,6 +89,14 @@ class SliceLocksTests {
     }
 
     @Test
+    void managerOfAnotherAutoConfigurationIsLeftAlone() {
+        slice.withUserConfiguration(CompanyImports.class).run(context -> {
+            assertThat(context).hasSingleBean(LockManager.class);
+            runsUnlocked(context);
+        });
+    }
+
+    @Test
     void ownImportsAreLeftAlone() {
         slice.withUserConfiguration(OwnImports.class).run(context -> {
             assertThat(context).hasSingleBean(LockManager.class);
@@ -148,6 +156,17 @@ class SliceLocksTests {
 
     @ImportAutoConfiguration(DistlockAutoConfiguration.class)
     static class OwnImports {}
+
+    @ImportAutoConfiguration(CompanyLocks.class)
+    static class CompanyImports {}
+
+    /** Its name sorts after that of {@link SliceLocksAutoConfiguration}. */
+    static class CompanyLocks {
+        @Bean
+        LockManager lockManager() {
+            return mock(LockManager.class);
+        }
+    }
 
     static class Job {
         @DistributedLock(name = "job")
