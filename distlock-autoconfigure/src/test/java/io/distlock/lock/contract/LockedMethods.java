@@ -82,6 +82,11 @@ class LockedMethods {
         work.run();
     }
 
+    @DistributedLock(name = "label", key = "#key")
+    public void label(Object key, Runnable work) {
+        work.run();
+    }
+
     @DistributedLock(name = "item", key = "#key")
     public void item(Object key, Runnable work) {
         work.run();

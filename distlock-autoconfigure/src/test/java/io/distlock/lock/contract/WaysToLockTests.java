@@ -183,6 +183,13 @@ class WaysToLockTests {
     }
 
     @Test
+    void annotationDoesNotCallToStringInsideATransaction() {
+        shop.commit(() -> methods.label(Translated.LARGE, this::order));
+
+        assertThat(orders()).isOne();
+    }
+
+    @Test
     void emptyKeyIsRejected() {
         assertThatThrownBy(() -> methods.stock("", () -> {})).isInstanceOf(InvalidLockKeyException.class);
         assertThatThrownBy(() -> LockRequest.of("stock", "")).isInstanceOf(InvalidLockKeyException.class);
@@ -633,6 +640,18 @@ class WaysToLockTests {
         @Override
         public String toString() {
             return "L";
+        }
+    }
+
+    /** Its text comes from a lookup that joins the current transaction, and fails. */
+    enum Translated {
+        LARGE;
+
+        @Override
+        public String toString() {
+            return new TransactionTemplate(shop.newTransaction().getTransactionManager()).execute(status -> {
+                throw new IllegalStateException("No translation");
+            });
         }
     }
 

@@ -9,11 +9,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Observes the keys of one annotation, which unwraps values where {@link LockKey#of} uses their {@code toString()}. Thread-safe. */
 final class KeyForms {
 
     private static final int SAMPLES_MAX = 100;
+
+    private static final boolean TRANSACTIONS_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            KeyForms.class.getClassLoader());
 
     /** The encoded default text of a record, a Kotlin data or value class, an {@code Optional} or a list. */
     private static final Pattern OBJECT_TEXT =
@@ -46,21 +52,30 @@ final class KeyForms {
             givesObjectText = true;
         }
         if (value != null && samples.get() < SAMPLES_MAX) {
-            samples.incrementAndGet();
-            try {
-                LockKey inCode = LockKey.of(
-                        key.name(), value instanceof Collection<?> parts ? parts.toArray() : new Object[] {value});
-                if (!inCode.equals(key)) {
-                    aliases.add(inCode);
-                }
-            } catch (RuntimeException | Error noText) {
-                // Code cannot use this value as a key.
-            }
+            sample(key, value);
         }
         if (isAlias(key)) {
             aliases.remove(key); // it is also the proper key of another value
         }
         return key;
+    }
+
+    /** Calls no {@code toString()} inside a transaction, because the application's code could mark it for rollback. */
+    private void sample(LockKey key, Object value) {
+        if (TRANSACTIONS_PRESENT && TransactionSynchronizationManager.isActualTransactionActive()) {
+            samples.compareAndSet(0, 1); // the form of the keys is known
+            return;
+        }
+        samples.incrementAndGet();
+        try {
+            LockKey inCode = LockKey.of(
+                    key.name(), value instanceof Collection<?> parts ? parts.toArray() : new Object[] {value});
+            if (!inCode.equals(key)) {
+                aliases.add(inCode);
+            }
+        } catch (RuntimeException | Error noText) {
+            // Code cannot use this value as a key.
+        }
     }
 
     boolean isAlias(LockKey key) {
