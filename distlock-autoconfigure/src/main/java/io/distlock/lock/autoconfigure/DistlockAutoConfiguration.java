@@ -119,8 +119,10 @@ public final class DistlockAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(LockManager.class)
     @Fallback
-    ThreadLocks distlockThreadLocks(LockManager locks) {
-        return ThreadLocks.of(locks);
+    ThreadLocks distlockThreadLocks(LockManager locks, ListableBeanFactory beans) {
+        ThreadLocks threadLocks = ThreadLocks.of(locks);
+        threadLocks.reportTo(ApplicationProblems.of(beans));
+        return threadLocks;
     }
 
     @Bean

@@ -12,6 +12,7 @@ import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import io.distlock.lock.autoconfigure.advice.DistlockTransactionAutoConfiguration;
 import io.distlock.lock.autoconfigure.fencing.DistlockFencingAutoConfiguration;
+import io.distlock.lock.concurrent.ThreadLocks;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.spring.settings.ApplicationProblems;
 import java.time.Duration;
@@ -85,6 +86,10 @@ final class Shop implements AutoCloseable {
         assertThat(reported)
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(expected).map(Problem::id).toList());
+    }
+
+    ThreadLocks threadLocks() {
+        return context.getBean(ThreadLocks.class);
     }
 
     VersionManager versions() {

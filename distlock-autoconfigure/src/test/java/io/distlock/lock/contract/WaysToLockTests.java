@@ -273,6 +273,24 @@ class WaysToLockTests {
                 .isInstanceOf(LockUpgradeException.class));
     }
 
+    @Test
+    void readerThatAsksTheDefaultViewIsReported() {
+        ThreadLocks views = shop.threadLocks();
+        ThreadLock reader = views.get(read().request());
+        reader.lock();
+        try {
+            assertThat(reader.isHeldByCurrentThread()).isTrue();
+            assertThat(views.get(write().request()).isHeldByCurrentThread()).isFalse();
+            shop.assertReported();
+
+            assertThat(views.get(stock.request()).isHeldByCurrentThread()).isFalse();
+        } finally {
+            reader.unlock();
+        }
+
+        shop.assertReported(LockProblem.READER_ASKS_EXCLUSIVE);
+    }
+
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ANNOTATION")
     void nameOfAnOptimisticLockIsReported(Way way) {

@@ -134,6 +134,18 @@ public enum LockProblem implements Problem {
             "Run optional transactions outside the locked method, or remove holdOnFailure = false."),
 
     /**
+     * A reader calls {@code isHeldByCurrentThread()} on a {@code ThreadLock} with the default mode, and gets false. Code that unlocks only
+     * if it is true keeps the read lock.
+     */
+    READER_ASKS_EXCLUSIVE(
+            "lock.reader-asks-exclusive",
+            NEVER_REJECTED,
+            "lock.concurrent.ThreadLock",
+            "isHeldByCurrentThread() is false for the exclusive view of lock '%s', because the thread only reads. If that skips"
+                    + " unlock(), the read lock stays held.",
+            "Ask the view with mode READ, or the one with mode WRITE to check for write access."),
+
+    /**
      * A method has Spring Framework's {@code @Retryable} and a {@code minHoldTime}. Its retry finds the lock taken by the failed attempt, and
      * a skipped retry hides the failure.
      */

@@ -1,9 +1,11 @@
 package io.distlock.lock.concurrent;
 
+import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockLostReason;
+import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
@@ -57,6 +59,7 @@ public final class ThreadLock implements Lock {
      * Returns whether the calling thread has locked this lock and still holds it, without asking the store. If the lock was lost, the
      * thread forgets it: it can take the lock again, and {@link #unlock()} throws {@link IllegalMonitorStateException} until it does. A transaction
      * that keeps the lock must end first. A writer also holds the read lock of its key, but a reader does not hold the write lock.
+     * A reader that asks a view with the default mode also causes a warning.
      */
     public boolean isHeldByCurrentThread() {
         Optional<Holding> held = locks.holding(key());
@@ -64,7 +67,11 @@ public final class ThreadLock implements Lock {
             return false;
         }
         if (held.get().handle().isValid()) {
-            return !held.get().isUpgrade(request.mode());
+            boolean isUpgrade = held.get().isUpgrade(request.mode());
+            if (isUpgrade && request.mode() == LockMode.EXCLUSIVE) {
+                locks.problems().report(LockProblem.READER_ASKS_EXCLUSIVE, key().name());
+            }
+            return !isUpgrade;
         }
         locks.remove(key());
         held.get().discard();

@@ -1,5 +1,6 @@
 package io.distlock.lock.concurrent;
 
+import io.distlock.diagnostics.Problems;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
@@ -36,9 +37,13 @@ public final class ThreadLocks {
 
     private static final ThreadLocal<@Nullable Map<Slot, Holding>> HELD = new ThreadLocal<>();
 
+    /** Shared, so that code which creates an instance for each use warns only once. */
+    private static final Problems DEFAULT_PROBLEMS = Problems.withDefaults(false);
+
     private record Slot(LockManager manager, LockKey key) {}
 
     private final LockManager locks;
+    private volatile Problems problems = DEFAULT_PROBLEMS;
 
     private ThreadLocks(LockManager locks) {
         this.locks = locks;
@@ -60,6 +65,19 @@ public final class ThreadLocks {
                     .formatted(request.keys().size(), request.key()));
         }
         return new ThreadLock(this, request);
+    }
+
+    /**
+     * Replaces the default actions of problems with those of an application. Internal.
+     *
+     * @hidden
+     */
+    public void reportTo(Problems application) {
+        problems = application;
+    }
+
+    Problems problems() {
+        return problems;
     }
 
     Optional<LockHandle> tryAcquire(LockRequest request) {
