@@ -19,7 +19,10 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.database.XaResources;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -131,6 +134,15 @@ class MyBatisFlexIT {
         assertJoins("archive", "both", ledger::addAndArchive);
         assertThat(rows("main")).containsExactly("both kept");
         assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+    }
+
+    @Test
+    void dataSourceKeepsItsFinalFieldsOnceAPoolIsAdded() {
+        start("spring.main.sources=" + WithFinalField.class.getName());
+        addArchive(url("archive"));
+
+        assertJoins("archive", "added", ledger::archive);
+        assertJoins("main", "configured", ledger::add);
     }
 
     @Test
@@ -357,6 +369,36 @@ class MyBatisFlexIT {
                 "distlock.txn.http.targets.ledger.connect-timeout=2m");
         return owner.run(
                 FlexApplication.class, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
+    }
+
+    /** Reads a final field for each connection, as MyBatis-Flex 1.10 does. */
+    static class CountingDataSource extends FlexDataSource {
+
+        private final AtomicInteger connections = new AtomicInteger();
+
+        CountingDataSource() {
+            super("main", DatabaseUrl.dataSource(url("main")));
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            connections.incrementAndGet();
+            return super.getConnection();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithFinalField {
+
+        @Bean
+        DataSource dataSource() {
+            return new CountingDataSource();
+        }
+
+        @Bean
+        DataSourceAdvice dataSourceAdvice() {
+            return new DataSourceAdvice();
+        }
     }
 
     /** The remedy for several entries. */

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryHook;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -71,7 +72,14 @@ final class MyBatisFlex {
     /** Returns a copy that has only this target. It shares the connections of the library's transactions, which belong to the thread. */
     static DataSource withTarget(DataSource flex, DataSource target) {
         DataSource copy = OBJENESIS.newInstance(flex.getClass());
-        ReflectionUtils.shallowCopyFieldState(flex, copy);
+        // Spring's shallowCopyFieldState skips final fields.
+        ReflectionUtils.doWithFields(
+                flex.getClass(),
+                field -> {
+                    ReflectionUtils.makeAccessible(field);
+                    field.set(copy, field.get(flex));
+                },
+                field -> !Modifier.isStatic(field.getModifiers()));
         new DirectFieldAccessor(copy).setPropertyValues(Map.of("defaultDataSource", target, "dataSourceMap", Map.of()));
         return copy;
     }
