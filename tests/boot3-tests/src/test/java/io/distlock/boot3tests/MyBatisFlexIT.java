@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.mybatisflex.core.FlexGlobalConfig;
+import com.mybatisflex.core.datasource.DataSourceKey;
 import com.mybatisflex.core.datasource.FlexDataSource;
 import com.mybatisflex.core.row.Db;
 import com.mybatisflex.spring.datasource.DataSourceAdvice;
@@ -21,6 +22,7 @@ import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.database.XaResources;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -41,13 +45,17 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestTemplate;
 
 /** The usual setups of MyBatis-Flex, as an initiator and as a called service whose only servlet is mapped below a path. */
 @ExtendWith(OutputCaptureExtension.class)
 class MyBatisFlexIT {
+
+    private static final String INDEPENDENT_POOLS = "distlock.txn.xa.join-added-pools=false";
 
     private static final Resources shared = new Resources();
     private static final Http callerHttp = new Http(FreePorts.next());
@@ -143,6 +151,49 @@ class MyBatisFlexIT {
 
         assertJoins("archive", "added", ledger::archive);
         assertJoins("main", "configured", ledger::add);
+    }
+
+    @Test
+    void closingAnAddedPoolRollsBackAndNamesTheRemedy() {
+        start(entry("main"));
+
+        assertThatThrownBy(() -> ledger.distributed(() -> archiveInTemporaryPool("undone")))
+                .isInstanceOf(UnexpectedRollbackException.class)
+                .hasMessageContaining(INDEPENDENT_POOLS);
+
+        assertThat(rows("archive")).isEmpty();
+    }
+
+    @Test
+    void addedPoolCanStayIndependent(CapturedOutput output) {
+        start(entry("main"), INDEPENDENT_POOLS);
+
+        ledger.distributed(() -> archiveInTemporaryPool("closed"));
+        addArchive(url("archive"));
+        rollBack(ledger::distributed, () -> ledger.archiveAndAdd("failed"));
+        ledger.distributed(() -> {
+            ledger.archive("before an error");
+            assertThatThrownBy(() -> ledger.archive("too long".repeat(10))).isInstanceOf(DataAccessException.class);
+        });
+
+        assertThat(rows("archive")).containsExactlyInAnyOrder("closed", "failed", "before an error");
+        assertThat(rows("main")).isEmpty();
+        assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cursorOnAnAddedPoolWorksInALocalTransaction(boolean joins) {
+        start(entry("main"), "distlock.txn.xa.join-added-pools=" + joins);
+        addArchive(url("archive"));
+        ledger.archive("read");
+        Entries entries = application.getBean(Entries.class);
+        List<String> read = new ArrayList<>();
+
+        ledger.distributed(() -> ledger.local(
+                () -> DataSourceKey.use("archive", () -> entries.all().forEach(read::add))));
+
+        assertThat(read).containsExactly("read");
     }
 
     @Test
@@ -303,6 +354,14 @@ class MyBatisFlexIT {
         caller.getBean(Ledger.class).distributed(() -> caller.getBean(RestTemplateBuilder.class)
                 .build()
                 .postForLocation(ledgerHttp.url() + "/app/api/" + request, null));
+    }
+
+    private void archiveInTemporaryPool(String id) {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url("archive"));
+            addArchive(pool);
+            ledger.archive(id);
+        }
     }
 
     private void addArchive(String url) {

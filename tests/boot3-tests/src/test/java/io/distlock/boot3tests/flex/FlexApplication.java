@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Mapper;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.cursor.Cursor;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.context.ApplicationEventPublisher;
@@ -29,6 +31,9 @@ public class FlexApplication {
 
         @Insert("INSERT INTO entry VALUES (#{id})")
         void add(String id);
+
+        @Select("SELECT id FROM entry")
+        Cursor<String> all();
     }
 
     @RestController

@@ -301,6 +301,12 @@ final class JoinedBranch implements StatementObserver.Branch {
             if (isEnded() || work.transaction().rollbackCause().isPresent()) {
                 return;
             }
+            if (!pool.isRecoverable() && session.physical().isClosed()) {
+                throw new SQLException(
+                        "A pool that was added at run time was closed, or lost its connection, before the commit. Close it after"
+                                + " the transaction, or set distlock.txn.xa.join-added-pools=false so that it commits independently.",
+                        "08003");
+            }
             if (isVoting && !hasWork()) {
                 verifyEmpty();
             } else {

@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     last resource).
  * @param startupChecks Whether to verify at startup that resources can prepare and list transactions.
  * @param nonXaDataSources Names of DataSource beans whose work never joins a distributed transaction.
+ * @param joinAddedPools Whether pools that are added to a MyBatis-Flex DataSource at run time join distributed transactions.
  * @param sessions Maximum number of dedicated sessions per resource for completion and recovery.
  * @param jms Settings of the pool of JMS connections.
  */
@@ -26,5 +27,6 @@ public record XaProperties(
         @DefaultValue("true") boolean carryDecisions,
         @DefaultValue("true") boolean startupChecks,
         @DefaultValue Set<String> nonXaDataSources,
+        @DefaultValue("true") boolean joinAddedPools,
         @DefaultValue("4") int sessions,
         @DefaultValue @NestedConfigurationProperty XaJmsProperties jms) {}

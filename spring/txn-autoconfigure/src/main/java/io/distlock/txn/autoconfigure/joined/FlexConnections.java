@@ -24,13 +24,15 @@ final class FlexConnections implements DataSourceProxies.Connections {
 
     private final DataSource flex;
     private final Predicate<DataSource> isKnown;
+    private final boolean joinsAdded;
     private final Supplier<DataSource> selected;
     private final Optional<JoinedDatabase> configured;
     private final Map<DataSource, Optional<JoinedPool>> added = new ConcurrentHashMap<>();
 
-    FlexConnections(DataSource flex, Predicate<DataSource> isKnown) {
+    FlexConnections(DataSource flex, Predicate<DataSource> isKnown, boolean joinsAdded) {
         this.flex = flex;
         this.isKnown = isKnown;
+        this.joinsAdded = joinsAdded;
         this.selected = MyBatisFlex.selectedTarget(flex);
         this.configured =
                 MyBatisFlex.targetsOf(flex).values().stream().findAny().flatMap(DataSourceProxies::databaseBehind);
@@ -44,7 +46,7 @@ final class FlexConnections implements DataSourceProxies.Connections {
             return (added.isEmpty() ? flex : MyBatisFlex.withTarget(flex, target)).getConnection();
         }
         boolean mustPrepare = transaction.work().transaction() instanceof IncomingCall;
-        Optional<JoinedPool> pool = mustPrepare ? Optional.empty() : join(target);
+        Optional<JoinedPool> pool = joinsAdded && !mustPrepare ? join(target) : Optional.empty();
         if (pool.isEmpty()) {
             UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_POOL);
             return independentConnection(transaction);

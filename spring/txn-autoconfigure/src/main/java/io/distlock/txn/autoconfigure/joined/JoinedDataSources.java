@@ -241,7 +241,8 @@ final class JoinedDataSources
     /** The pool has the bean's name, under which recovery finds its branches. */
     private DataSource joinOnlyPoolOf(DataSource flex, String name) {
         MyBatisFlex.replaceTargets(flex, pool -> join(pool, name));
-        return DataSourceProxies.create(flex, null, problems(), new FlexConnections(flex, this::isKnown));
+        boolean joinsAdded = properties.obtain().joinAddedPools();
+        return DataSourceProxies.create(flex, null, problems(), new FlexConnections(flex, this::isKnown, joinsAdded));
     }
 
     private XaResources createResources() {
