@@ -43,7 +43,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.StaticMessageSource;
+import org.springframework.core.SpringProperties;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.modulith.events.core.EventPublicationRepository;
@@ -139,6 +141,28 @@ class MigrationAfterCrashIT {
         crashed()
                 .withUserConfiguration(MigratingFactoryMethod.class)
                 .run(context -> assertMigrated(context.getBean(JdbcTemplate.class)));
+    }
+
+    /** Spring reads the property when it initializes its class, so this JVM does not stop. */
+    @Test
+    void flywayWithItsOwnConnectionsFollowsTheRecoveryInATrainingRun() throws ClassNotFoundException {
+        ApplicationContextRunner application = crashed()
+                .withBean(
+                        Flyway.class,
+                        () -> {
+                            try (HikariDataSource own = pool()) {
+                                return new MigratingFactoryMethod().flyway(own);
+                            }
+                        },
+                        definition -> definition.setDependsOn("dataSource"));
+        Class.forName(DefaultLifecycleProcessor.class.getName());
+
+        SpringProperties.setProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME, "onRefresh");
+        try {
+            application.run(context -> assertMigrated(context.getBean(JdbcTemplate.class)));
+        } finally {
+            SpringProperties.setProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME, null);
+        }
     }
 
     /** Spring creates a bean of this name early and holds its singleton lock meanwhile, as it does for the filters of a web server. */

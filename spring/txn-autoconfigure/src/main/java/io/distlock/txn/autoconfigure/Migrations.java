@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.JpaVendorAdapter;
@@ -10,17 +11,17 @@ import org.springframework.orm.jpa.JpaVendorAdapter;
 /** Recognizes the beans that change a schema at startup, and should wait for recovery. Recovery itself does not depend on them. Stateless. */
 final class Migrations {
 
+    private static final Set<String> TOOLS = Set.of(
+            "org.flywaydb.core.Flyway",
+            "liquibase.integration.spring.SpringLiquibase",
+            "liquibase.integration.spring.MultiTenantSpringLiquibase");
+
     private Migrations() {}
 
     /** Spring Boot's script initializer and the JPA factory exist in most applications, so their settings decide. */
     static boolean isMigration(Object bean, Environment environment) {
         for (Class<?> type = bean.getClass(); type != null; type = type.getSuperclass()) {
             switch (type.getName()) {
-                case "org.flywaydb.core.Flyway",
-                        "liquibase.integration.spring.SpringLiquibase",
-                        "liquibase.integration.spring.MultiTenantSpringLiquibase" -> {
-                    return true;
-                }
                 case "org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer" -> {
                     return "always".equalsIgnoreCase(environment.getProperty("spring.sql.init.mode"));
                 }
@@ -30,7 +31,12 @@ final class Migrations {
                 default -> {}
             }
         }
-        return false;
+        return isTool(bean.getClass());
+    }
+
+    /** Whether the type alone shows that a bean migrates. */
+    static boolean isTool(@Nullable Class<?> type) {
+        return type != null && (TOOLS.contains(type.getName()) || isTool(type.getSuperclass()));
     }
 
     /** Loaded only with spring-orm. */

@@ -82,6 +82,9 @@ public final class StartupRecovery
     /** A bean that recovery needs, and that was still in creation at the last attempt. */
     private @Nullable String awaitedBean;
 
+    /** The latest bean of a migration tool, whose factory method may already migrate. */
+    private @Nullable String migrationBean;
+
     StartupRecovery(ConfigurableListableBeanFactory beans, Environment environment) {
         this.environment = environment;
         this.beans = beans;
@@ -131,9 +134,7 @@ public final class StartupRecovery
     public void add(Pool pool) {
         if (!ended) {
             all.add(pool);
-            if (!stopsOnRefresh()) {
-                unchecked.add(pool);
-            }
+            unchecked.add(pool);
         }
     }
 
@@ -150,7 +151,11 @@ public final class StartupRecovery
     @Override
     public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
         isRegistered = true;
-        step(() -> {});
+        step(() -> {
+            if (Migrations.isTool(type)) {
+                migrationBean = name;
+            }
+        });
         return null;
     }
 
@@ -229,8 +234,11 @@ public final class StartupRecovery
         }
     }
 
-    /** The properties of a bean in creation may not be bound yet. */
+    /** The unused pools to check now. The properties of a bean in creation may not be bound yet. */
     private List<Pool> createdPools() {
+        if (stopsOnRefresh() && (migrationBean == null || !beans.isCurrentlyInCreation(migrationBean))) {
+            return List.of();
+        }
         return unchecked.stream()
                 .filter(pool -> !beans.isCurrentlyInCreation(pool.bean()))
                 .toList();
