@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.dubbo.LedgerApplication.Transactions;
 import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.txn.DistributedTransaction;
 import java.net.SocketException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.rpc.model.ModuleModel;
@@ -20,15 +22,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 
 /** Providers whose filter maps exceptions to error codes: {@code stock} with joined connections, and {@code account} with JTA, which needs Spring Boot 4. */
 @Timeout(300)
@@ -109,6 +117,39 @@ class DubboMappedExceptionsIT {
     }
 
     @ParameterizedTest
+    @MethodSource("providersThatKeepTheirWrites")
+    void noRollbackForOnTheServiceMethodCommits(String service, Class<? extends Steps> type) {
+        placeOrder(export(service, "dubbo", "error-codes", bean(service, type)), "write");
+
+        assertThat(deployment.booked(id)).containsExactlyInAnyOrder("order", service);
+    }
+
+    static Stream<Arguments> providersThatKeepTheirWrites() {
+        return Stream.of("stock", "account").flatMap(service -> Stream.of(KeepsLocally.class, KeepsDistributed.class)
+                .map(type -> Arguments.of(service, type)));
+    }
+
+    @Test
+    void noRollbackForAnotherExceptionRollsBack() {
+        assertRollsBack(export("stock", "dubbo", "error-codes", bean("stock", KeepsForAnother.class)), "write");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void rollbackNamesTheSettingThatKeepsTheWrites(CapturedOutput output) {
+        assertRollsBack(export("stock", "dubbo", "error-codes"), "write");
+
+        assertThat(output).contains("filter=\"-distlock-partial-work\"", "sold out");
+    }
+
+    @Test
+    void serviceWithoutTheFilterKeepsItsWrites() {
+        placeOrder(export("stock", "dubbo", "error-codes,-distlock-partial-work"), "write");
+
+        assertThat(deployment.booked(id)).containsExactlyInAnyOrder("order", "stock");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"stock", "account"})
     void asynchronousProviderRollsBack(String service) {
         Steps provider = export(service, "dubbo", "error-codes");
@@ -166,10 +207,18 @@ class DubboMappedExceptionsIT {
         });
     }
 
+    private static Steps bean(String service, Class<? extends Steps> type) {
+        return services.get(service).getBeanFactory().createBean(type);
+    }
+
     private Steps export(String name, String protocol, String filters) {
+        return export(name, protocol, filters, new FailingProvider(services.get(name)));
+    }
+
+    private Steps export(String name, String protocol, String filters, Steps provider) {
         var service = new ServiceConfig<Steps>(services.get(name).getBean(ModuleModel.class));
         service.setInterface(Steps.class);
-        service.setRef(new FailingProvider(services.get(name)));
+        service.setRef(provider);
         service.setGroup(id);
         service.setFilter(filters);
         service.setRegister(false);
@@ -190,5 +239,44 @@ class DubboMappedExceptionsIT {
         services.put(name, service);
         JdbcTemplate jdbc = service.getBean(JdbcTemplate.class);
         jdbc.execute("INSERT INTO entry VALUES ('a row to lock')");
+    }
+
+    public static class Provider implements Steps {
+
+        @Autowired
+        private ApplicationContext context;
+
+        @Override
+        public String run(String steps, String id) {
+            return new FailingProvider(context).run(steps, id);
+        }
+    }
+
+    public static class KeepsLocally extends Provider {
+
+        @Override
+        @Transactional(noRollbackFor = IllegalArgumentException.class)
+        public String run(String steps, String id) {
+            return super.run(steps, id);
+        }
+    }
+
+    public static class KeepsDistributed extends Provider {
+
+        @Override
+        @DistributedTransaction(noRollbackFor = IllegalArgumentException.class)
+        public String run(String steps, String id) {
+            return super.run(steps, id);
+        }
+    }
+
+    /** Without a transaction of its own, only the filter can roll its write back. */
+    public static class KeepsForAnother extends Provider {
+
+        @Override
+        @Transactional(propagation = Propagation.SUPPORTS, noRollbackFor = IllegalStateException.class)
+        public String run(String steps, String id) {
+            return super.run(steps, id);
+        }
     }
 }

@@ -1,9 +1,11 @@
 package io.distlock.txn.dubbo;
 
 import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.conflict.RowChanges.Count;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.TransactionDetails;
 import org.apache.dubbo.common.constants.CommonConstants;
 import org.apache.dubbo.common.extension.Activate;
 import org.apache.dubbo.rpc.Filter;
@@ -12,7 +14,7 @@ import org.apache.dubbo.rpc.Invoker;
 import org.apache.dubbo.rpc.Result;
 
 /**
- * Records that a service method threw, and whether it left writes. It is the last filter, because others can map the exception to a result. Dubbo sorts
+ * Records that a service method threw, unless its {@link NoRollbackRules} cover that, and whether it left writes. It is the last filter, because others can map the exception to a result. Dubbo sorts
  * filters of the same order by their class names. Stateless.
  */
 @Activate(group = CommonConstants.PROVIDER, order = Integer.MAX_VALUE)
@@ -32,7 +34,7 @@ public final class WritesBeforeFailureFilter implements Filter {
         }
         Count before = call.remainingWrites();
         Result result = invoker.invoke(invocation);
-        if (result.hasException()) {
+        if (result.hasException() && !NoRollbackRules.cover(invoker, invocation, result.getException())) {
             invocation.put(FAILURE, new Failure(result.getException(), before, call.remainingWrites()));
         }
         return result;
@@ -47,7 +49,11 @@ public final class WritesBeforeFailureFilter implements Filter {
         Count now = call.remainingWrites();
         if (Math.min(failure.after().certain(), now.certain())
                 > failure.before().certain()) {
-            call.setRollbackOnly(failure.thrown());
+            TransactionDetails.of(call).setException(failure.thrown()); // the caller learns its type
+            call.setRollbackOnly(new TransactionRolledBackException(
+                    "The provider threw after it had written, and a filter mapped the exception to a result. To keep such writes, declare"
+                            + " noRollbackFor on the service method, or set filter=\"-distlock-partial-work\" on the service",
+                    failure.thrown()));
         } else if (call.rollbackCause().isEmpty()
                 && call instanceof AdoptingTransaction adopting
                 && (Math.min(failure.after().uncertain(), now.uncertain())
