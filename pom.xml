@@ -91,7 +91,7 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
 
     <!-- a fork lives for seconds: the optimizing compiler costs more than it gives; half of the processor time of the tests -->
-    <short-lived.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short-lived.jvm>
+    <short-lived.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</short-lived.jvm>
     <it.jvm>${short-lived.jvm}</it.jvm>
     <!-- modules with simulations: the stacks of exceptions, nearly all of which the network of a simulation makes, took a fifth of their time -->
     <simulation.jvm>${short-lived.jvm} -XX:MaxJavaStackTraceDepth=24</simulation.jvm>

@@ -15,8 +15,6 @@
   <properties>
     <automatic.module.name>io.distlock.dubbotests</automatic.module.name>
     <it.forks>1</it.forks>
-    <!-- Dubbo relies on the verifier to skip extensions whose libraries are missing -->
-    <it.jvm>${short-lived.jvm} -XX:+BytecodeVerificationRemote</it.jvm>
   </properties>
 
   <dependencies>

@@ -116,8 +116,6 @@ final class Deployment {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:MetaspaceSize=256m",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
                 "-Xms384m",
                 "-Xmx384m",
                 "--enable-native-access=ALL-UNNAMED",

@@ -18,14 +18,12 @@ import java.util.List;
  */
 public record JavaCommand(String mainClass, String classPath, List<String> options) {
 
-    // such a process spends its time on loading classes and on compiling what runs a few times: no optimizing
-    // compiler, one thread for the garbage, and no second look at classes that this process has verified or will
+    // A short-lived process gains nothing from the optimizing compiler or a parallel collector. The bytecode verifier
+    // stays on: it loads classes, and so decides whether a missing optional library breaks a start.
     private static final List<String> SHORT_LIVED = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-XX:MetaspaceSize=256m", // avoids full collections while classes are loaded
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote");
+            "-XX:MetaspaceSize=256m"); // avoids full collections while classes are loaded
 
     /** Copies the options. */
     public JavaCommand {

@@ -3,6 +3,7 @@ package io.distlock.devservers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,15 @@ class JavaCommandTests {
         assertThat(process.inputReader().lines()).containsExactly("hello world");
         assertThat(process.waitFor(TestTimeout.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isZero();
+    }
+
+    @Test
+    void testsAndTheirChildProcessesVerifyBytecode() {
+        List<String> ownOptions = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        List<String> childCommand = JavaCommand.of("a.Main").builder().command();
+
+        assertThat(List.of(ownOptions, childCommand)).allSatisfy(options -> assertThat(options)
+                .doesNotContain("-XX:-BytecodeVerificationRemote", "-Xverify:none", "-noverify"));
     }
 
     static final class Echo {

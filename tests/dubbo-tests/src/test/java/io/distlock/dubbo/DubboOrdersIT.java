@@ -20,9 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An order calls stock over the dubbo protocol, account over Triple, and shipping over HTTP. Each service is a process. */
 class DubboOrdersIT {
 
-    // Dubbo relies on the verifier to skip extensions whose libraries are missing.
-    private static final List<String> JVM_OPTIONS = List.of("-XX:+BytecodeVerificationRemote");
-
     private static final Map<String, WorkerProcess> workers = new HashMap<>();
     private static Deployment deployment;
 
@@ -128,7 +125,7 @@ class DubboOrdersIT {
     private static void start(String... services) {
         for (String service : services) {
             String[] arguments = deployment.arguments(service, "spring.profiles.active=" + service);
-            workers.put(service, WorkerProcess.launch(service, ShopWorker.class, JVM_OPTIONS, arguments));
+            workers.put(service, WorkerProcess.launch(service, ShopWorker.class, List.of(), arguments));
         }
         List.of(services).forEach(service -> workers.get(service).awaitReady());
     }
