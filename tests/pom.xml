@@ -55,6 +55,12 @@
       </modules>
     </profile>
     <profile>
+      <id>defaults</id>
+      <modules>
+        <module>defaults-tests</module>
+      </modules>
+    </profile>
+    <profile>
       <id>dubbo</id>
       <modules>
         <module>dubbo-tests</module>

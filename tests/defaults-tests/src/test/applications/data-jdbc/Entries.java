@@ -1,0 +1,5 @@
+package example;
+
+import org.springframework.data.repository.CrudRepository;
+
+interface Entries extends CrudRepository<Entry, Long> {}

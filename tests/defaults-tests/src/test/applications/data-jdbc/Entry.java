@@ -1,0 +1,5 @@
+package example;
+
+import org.springframework.data.annotation.Id;
+
+record Entry(@Id Long id, String item) {}

@@ -1,0 +1,7 @@
+package example;
+
+interface Book {
+
+    /** Inserts a row, and describes how. */
+    String write(String id);
+}
