@@ -50,7 +50,7 @@ class HiddenExceptionTests {
 
     @BeforeAll
     static void start() {
-        context = run("distlock.strict=true");
+        context = runAsService("distlock.strict=true");
         orders = context.getBean(Purchases.class);
         jdbc = context.getBean(JdbcTemplate.class);
         ApplicationProblems.of(context.getBeanFactory()).counts().observe((key, count) -> {
@@ -157,6 +157,45 @@ class HiddenExceptionTests {
     }
 
     @Test
+    void writeOfAFallbackThatRollsBackWarns(CapturedOutput output) {
+        orders.withLocalTransaction(HiddenExceptionTests::writeAndFail);
+        assertThat(output).doesNotContain(TransactionProblem.LOST_FALLBACK_WRITE.tag());
+
+        assertThat(orders.withWritingFallback(HiddenExceptionTests::writeAndFail))
+                .isEqualTo(FALLBACK);
+
+        assertSilent(0);
+        assertThat(output).containsOnlyOnce(TransactionProblem.LOST_FALLBACK_WRITE.tag());
+    }
+
+    @Test
+    void writeOfAFallbackOnTheCallerRemains() {
+        context.getBean(Checkout.class).withWritingFallback(HiddenExceptionTests::writeAndFail);
+
+        assertSilent(1);
+    }
+
+    @Test
+    void writeUnderJtaWithoutServicesWarns(CapturedOutput output) {
+        try (ConfigurableApplicationContext jta = run("distlock.txn.xa.enabled=true", "distlock.txn.log.type=jdbc")) {
+            JdbcTemplate own = jta.getBean(JdbcTemplate.class);
+            Purchases purchases = jta.getBean(Purchases.class);
+
+            purchases.withBreaker(() -> {
+                entries(own);
+                fail();
+            });
+            assertThat(output).doesNotContain(TransactionProblem.HIDDEN_EXCEPTION.tag());
+            purchases.withBreaker(() -> {
+                write(own);
+                fail();
+            });
+
+            assertThat(output).containsOnlyOnce(TransactionProblem.HIDDEN_EXCEPTION.tag());
+        }
+    }
+
+    @Test
     void transactionThatRollsBackAnywayIsSilent() {
         assertThatThrownBy(() -> orders.plain(() -> {
                     orders.withBreaker(HiddenExceptionTests::writeAndFail);
@@ -170,7 +209,7 @@ class HiddenExceptionTests {
     @Test
     void rejectionRollsBack() {
         try (ConfigurableApplicationContext rejecting =
-                run("distlock.diagnostics.reject=" + TransactionProblem.HIDDEN_EXCEPTION.id())) {
+                runAsService("distlock.diagnostics.reject=" + TransactionProblem.HIDDEN_EXCEPTION.id())) {
             JdbcTemplate own = rejecting.getBean(JdbcTemplate.class);
 
             assertThatThrownBy(() -> rejecting.getBean(Purchases.class).withBreaker(() -> {
@@ -183,18 +222,21 @@ class HiddenExceptionTests {
         }
     }
 
-    private static ConfigurableApplicationContext run(String property) {
+    private static ConfigurableApplicationContext runAsService(String property) {
+        return run(
+                property, "distlock.txn.services=shop", "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more");
+    }
+
+    private static ConfigurableApplicationContext run(String... properties) {
         ConfigurableApplicationContext started = new SpringApplicationBuilder(JdbcApplication.class, Shop.class)
                 .web(WebApplicationType.NONE)
+                .properties(properties)
                 .properties(
-                        property,
                         "spring.application.name=shop",
                         "spring.data.jdbc.repositories.enabled=false",
                         "spring.data.redis.repositories.enabled=false",
                         "logging.level.io.distlock.txn.autoconfigure.interceptor.HiddenExceptionCheck=warn",
                         "distlock.store=memory",
-                        "distlock.txn.services=shop",
-                        "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more",
                         "resilience4j.retry.instances.order.max-attempts=2",
                         "resilience4j.retry.instances.order.wait-duration=1ms")
                 .run();
@@ -260,6 +302,18 @@ class HiddenExceptionTests {
             return place(work);
         }
 
+        @DistributedTransaction
+        @CircuitBreaker(name = "order", fallbackMethod = "pending")
+        @Transactional
+        public String withWritingFallback(Runnable work) {
+            return place(work);
+        }
+
+        public String pending(Runnable work, Exception cause) {
+            write(jdbc);
+            return FALLBACK;
+        }
+
         @DistributedTransaction(noRollbackFor = IllegalStateException.class)
         @CircuitBreaker(name = "order", fallbackMethod = FALLBACK)
         public String withoutRollback(Runnable work) {
@@ -297,6 +351,16 @@ class HiddenExceptionTests {
         @CircuitBreaker(name = "order", fallbackMethod = FALLBACK)
         public String withBreaker(Runnable work) {
             return orders.plain(work);
+        }
+
+        @CircuitBreaker(name = "order", fallbackMethod = "pending")
+        public String withWritingFallback(Runnable work) {
+            return orders.plain(work);
+        }
+
+        public String pending(Runnable work, Exception cause) {
+            write(jdbc);
+            return FALLBACK;
         }
 
         public String fallback(Runnable work, Exception cause) {

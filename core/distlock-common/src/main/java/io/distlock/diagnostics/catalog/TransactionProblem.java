@@ -107,10 +107,11 @@ public enum TransactionProblem implements Problem {
 
     /**
      * Advice inside the transaction, such as a Resilience4j or Sentinel fallback or {@code @Recover}, replaced the exception of an annotated
-     * method with a result. The transaction commits the writes that preceded the exception, including those of called services.
+     * method with a result. The transaction commits its writes, including those of called services.
      *
      * <p>A successful retry is not reported, provided that a custom {@code MethodInterceptor} calls {@code invocableClone()} for each attempt.
-     * A fallback on a handler without {@code @DistributedTransaction} is not detected.
+     * A fallback on a handler without {@code @DistributedTransaction} is not detected. The fallback's own writes count too, and so does
+     * every writable {@code @Transactional} method in the local mode.
      */
     HIDDEN_EXCEPTION(
             "txn.hidden-exception",
@@ -120,6 +121,19 @@ public enum TransactionProblem implements Problem {
                     + " the writes of its distributed transaction.",
             "Move the fallback to a method of another bean that calls this one. If the writes should commit, list the exception in"
                     + " noRollbackFor"),
+
+    /**
+     * A fallback executed SQL after the {@code @Transactional} of the same annotated method had rolled back. The caller receives the fallback's
+     * result, but the whole distributed transaction rolls back.
+     *
+     * <p>The fallback's calls and transactional messages roll back too, and are not detected.
+     */
+    LOST_FALLBACK_WRITE(
+            "txn.lost-fallback-write",
+            WARN,
+            "txn.autoconfigure.interceptor.HiddenExceptionCheck",
+            "%s threw %s, and its fallback wrote and returned a result. Those writes are rolled back with the distributed transaction.",
+            "Move the fallback to a method of another bean that calls this one"),
 
     /** An annotated method returns a future that is not complete. Its transaction rolls back, but the work on other threads is not undone. */
     INCOMPLETE_FUTURE(

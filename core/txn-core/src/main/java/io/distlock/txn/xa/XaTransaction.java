@@ -149,6 +149,11 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
                 .reduce(RowChanges.Count.NONE, RowChanges.Count::plus);
     }
 
+    /** Whether a write was prepared whose execution is not observed, as in applications without services. */
+    public boolean hasUnobservedWrites() {
+        return writes().anyMatch(written -> written.writeCount() > 0 && !written.wasAttempted());
+    }
+
     /** Counts the writing statements of enlisted connections. */
     public int writeCount() {
         return writes().mapToInt(EnlistedWrites::writeCount).sum();

@@ -169,6 +169,14 @@ class HandlersIT {
     }
 
     @Test
+    fun storingAnUploadContinuesOnReactorsThreads() {
+        val call = Call(Server.NETTY, Handler("transfer", Body.FILE), SIZES.last())
+
+        assertThat(shop.inTransaction(call::send).body).doesNotContain("Innocuous").doesNotStartWith("Thread-")
+        assertThat(ReactiveHandlers.stored(call.id).toFile().delete()).isTrue()
+    }
+
+    @Test
     fun lookupsAndHandlersThatCallAServiceAreNotReported(output: CapturedOutput) {
         val stock = shop.url(Server.NETTY)
 

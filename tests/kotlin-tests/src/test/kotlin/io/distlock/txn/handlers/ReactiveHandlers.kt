@@ -86,6 +86,12 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
     fun storeAfterCommit(work: Work, @RequestPart file: FilePart): String =
         stock.take(work) { file.transferTo(stored(work.id)).block() }
 
+    @PostMapping("/transfer")
+    fun transfer(work: Work, @RequestPart file: FilePart): Mono<String> {
+        stock.take(work)
+        return file.transferTo(stored(work.id)).then(Mono.fromSupplier { Thread.currentThread().name })
+    }
+
     @GetMapping("/wait")
     fun waitInGet(): Mono<Long> = Mono.delay(DELAY)
 

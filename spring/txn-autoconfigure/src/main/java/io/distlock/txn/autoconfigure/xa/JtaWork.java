@@ -73,7 +73,9 @@ final class JtaWork implements ConnectionWork {
     public boolean commitsChanges(AdoptingTransaction distributed) {
         int branches =
                 distributed.pendingBranches() + (distributed.localBranch().isPresent() ? 1 : 0);
-        return !rowChanges().equals(RowChanges.Count.NONE) || branches > transaction.connectionCount();
+        return !rowChanges().equals(RowChanges.Count.NONE)
+                || transaction.hasUnobservedWrites()
+                || branches > transaction.connectionCount();
     }
 
     @Override

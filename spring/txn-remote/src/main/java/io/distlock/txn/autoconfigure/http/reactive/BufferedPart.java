@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.springframework.core.io.buffer.DataBuffer;
-import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.codec.multipart.FilePart;
@@ -10,6 +10,7 @@ import org.springframework.http.codec.multipart.FormFieldPart;
 import org.springframework.http.codec.multipart.Part;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A part whose content is in memory, like the request that contained it. Reading it changes no thread, and it needs no temporary file, so
@@ -70,9 +71,12 @@ class BufferedPart implements Part {
             return filename;
         }
 
+        /** Continues on the scheduler on which Spring copies a stored part. The JDK's I/O threads lack the application's class loader. */
         @Override
         public Mono<Void> transferTo(Path destination) {
-            return DataBufferUtils.write(content(), destination);
+            return Mono.fromCallable(() -> Files.write(destination, super.content))
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .then();
         }
     }
 }
