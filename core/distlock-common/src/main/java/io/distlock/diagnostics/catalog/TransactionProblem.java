@@ -123,10 +123,8 @@ public enum TransactionProblem implements Problem {
                     + " noRollbackFor of @DistributedTransaction"),
 
     /**
-     * A retry, fallback or other advice changed rows after a rollback, usually that of {@code @Transactional} on the same method. The caller receives a
-     * result, but the whole distributed transaction rolls back.
-     *
-     * <p>Its calls and transactional messages roll back too, and are not detected.
+     * After a rollback, usually that of {@code @Transactional} on the same method, a retry, fallback or other advice changed rows here or in a called
+     * service, sent a message or ran a TCC step. The caller receives a result, but the whole distributed transaction rolls back.
      */
     WRITE_AFTER_ROLLBACK(
             "txn.write-after-rollback",

@@ -30,10 +30,20 @@ final class HiddenExceptionCheck implements JoinedResource {
     /**
      * How the body's last run ended.
      *
-     * @param writeCount the writing statements before any retry or fallback that has succeeded. The first run counts even if it returned,
-     *     because its local commit can still fail.
+     * @param writes the writes before any retry or fallback that has succeeded. The first run counts even if it returned, because its local
+     *     commit can still fail.
      */
-    private record Run(@Nullable Throwable thrown, int writeCount) {}
+    private record Run(@Nullable Throwable thrown, Writes writes) {}
+
+    /** The counts of the application's own writing statements, and of its messages, steps and calls. */
+    private record Writes(int statements, int others) {
+
+        static Writes current() {
+            return ThreadTransaction.current()
+                    .map(thread -> new Writes(thread.work().writeCount(), thread.otherWriteCount()))
+                    .orElseGet(() -> new Writes(0, 0));
+        }
+    }
 
     private HiddenExceptionCheck(ThreadTransaction thread, String method, String exception) {
         this.thread = thread;
@@ -48,14 +58,12 @@ final class HiddenExceptionCheck implements JoinedResource {
         }
         try {
             Object result = invocation.proceed();
-            int writeCount = proxied.getUserAttribute(LAST_RUN) instanceof Run earlier
-                    ? earlier.writeCount()
-                    : ConnectionWork.current().writeCount();
-            proxied.setUserAttribute(LAST_RUN, new Run(null, writeCount));
+            Writes writes =
+                    proxied.getUserAttribute(LAST_RUN) instanceof Run earlier ? earlier.writes() : Writes.current();
+            proxied.setUserAttribute(LAST_RUN, new Run(null, writes));
             return result;
         } catch (Throwable failure) {
-            proxied.setUserAttribute(
-                    LAST_RUN, new Run(failure, ConnectionWork.current().writeCount()));
+            proxied.setUserAttribute(LAST_RUN, new Run(failure, Writes.current()));
             throw failure;
         }
     }
@@ -68,7 +76,7 @@ final class HiddenExceptionCheck implements JoinedResource {
         }
         ThreadTransaction.current().ifPresent(thread -> {
             Throwable thrown = run.thrown();
-            if (losesWritesAfter(run, thread.work())) {
+            if (rollsBackSilently() && hasWrittenSince(run.writes(), thread)) {
                 thread.problems()
                         .report(
                                 TransactionProblem.WRITE_AFTER_ROLLBACK,
@@ -81,10 +89,11 @@ final class HiddenExceptionCheck implements JoinedResource {
         });
     }
 
-    private static boolean losesWritesAfter(Run run, ConnectionWork work) {
-        return work.writeCount() > run.writeCount()
-                && rollsBackSilently()
-                && !work.rowChanges().equals(RowChanges.Count.NONE);
+    private static boolean hasWrittenSince(Writes before, ThreadTransaction thread) {
+        ConnectionWork work = thread.work();
+        return thread.otherWriteCount() > before.others()
+                || (work.writeCount() > before.statements()
+                        && !work.rowChanges().equals(RowChanges.Count.NONE));
     }
 
     /** The method's own {@code @Transactional} has rolled back, so Spring ends the distributed transaction without an exception. */

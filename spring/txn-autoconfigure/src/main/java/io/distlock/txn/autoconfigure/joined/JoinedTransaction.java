@@ -242,6 +242,11 @@ final class JoinedTransaction implements ConnectionWork, JoinedWork.Context, Def
     }
 
     @Override
+    public int otherBranches(AdoptingTransaction distributed) {
+        return work.otherBranches();
+    }
+
+    @Override
     public boolean commitsChanges(AdoptingTransaction distributed) {
         return !rowChanges().equals(RowChanges.Count.NONE) || work.otherBranches() > 0;
     }

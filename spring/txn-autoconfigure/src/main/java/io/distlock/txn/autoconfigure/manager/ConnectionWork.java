@@ -53,6 +53,11 @@ public interface ConnectionWork extends JoinedResource {
         return 0;
     }
 
+    /** Counts the open and prepared branches other than those of the application's own connections. */
+    default int otherBranches(AdoptingTransaction distributed) {
+        return distributed.pendingBranches();
+    }
+
     /** Whether a commit may change anything. A mode that reads SQL disregards writes that were undone or matched no row. */
     default boolean commitsChanges(AdoptingTransaction distributed) {
         return hasUncommittedWrites(distributed.pendingBranches() > 0);

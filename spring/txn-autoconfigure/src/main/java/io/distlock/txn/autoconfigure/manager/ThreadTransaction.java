@@ -32,6 +32,7 @@ public final class ThreadTransaction {
             List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
     private @Nullable Scope scope;
     private int messageBranches;
+    private int sentMessages;
     private boolean ending;
     private boolean isPlainJta;
 
@@ -122,6 +123,17 @@ public final class ThreadTransaction {
     public void messageBranchOpened() {
         messageBranches++;
         work().messageBranchOpened();
+    }
+
+    /** A message was added to the transaction. */
+    public void messageSent() {
+        sentMessages++;
+    }
+
+    /** Returns a number that grows with each message, TCC step and call that has written. The application's own SQL does not change it. */
+    public int otherWriteCount() {
+        return sentMessages
+                + (transaction instanceof AdoptingTransaction adopting ? work().otherBranches(adopting) : 0);
     }
 
     /** Counts the open and prepared branches other than those of messages. */

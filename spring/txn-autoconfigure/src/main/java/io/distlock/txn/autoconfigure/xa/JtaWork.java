@@ -70,12 +70,17 @@ final class JtaWork implements ConnectionWork {
 
     /** Each connection has a branch, even if it only reads. */
     @Override
-    public boolean commitsChanges(AdoptingTransaction distributed) {
+    public int otherBranches(AdoptingTransaction distributed) {
         int branches =
                 distributed.pendingBranches() + (distributed.localBranch().isPresent() ? 1 : 0);
+        return branches - (int) transaction.connectionCount();
+    }
+
+    @Override
+    public boolean commitsChanges(AdoptingTransaction distributed) {
         return !rowChanges().equals(RowChanges.Count.NONE)
                 || transaction.hasUnobservedWrites()
-                || branches > transaction.connectionCount();
+                || otherBranches(distributed) > 0;
     }
 
     @Override

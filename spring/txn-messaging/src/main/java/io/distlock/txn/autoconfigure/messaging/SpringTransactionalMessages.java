@@ -69,6 +69,7 @@ final class SpringTransactionalMessages implements TransactionalMessages {
         }
         thread.filter(bound -> bound.isCoordinated() && bound.transaction().equals(distributed.get()))
                 .ifPresent(this::storeWithDecision);
+        thread.ifPresent(ThreadTransaction::messageSent);
         // Without local transactions, a synchronization would only make an incoming call wait for its outcome.
         return add(
                 distributed.get(),
