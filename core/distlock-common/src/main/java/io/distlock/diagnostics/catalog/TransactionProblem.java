@@ -125,6 +125,10 @@ public enum TransactionProblem implements Problem {
     /**
      * After a rollback, usually that of {@code @Transactional} on the same method, a retry, fallback or other advice changed rows here or in a called
      * service, sent a message or ran a TCC step. The caller receives a result, but the whole distributed transaction rolls back.
+     *
+     * <p>The warning also appears for a message that a local rollback has withdrawn, and for a call that ran a writing or locking statement without
+     * changing a row, or read the database of a service under JTA. It does not appear if the only lost work is an after-commit callback, or SQL in the
+     * local mode after {@code setRollbackOnly()}.
      */
     WRITE_AFTER_ROLLBACK(
             "txn.write-after-rollback",

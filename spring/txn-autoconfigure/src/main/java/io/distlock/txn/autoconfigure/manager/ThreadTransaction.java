@@ -130,7 +130,7 @@ public final class ThreadTransaction {
         sentMessages++;
     }
 
-    /** Returns a number that grows with each message, TCC step and call that has written. The application's own SQL does not change it. */
+    /** Returns a number that grows with each message, TCC step and call that may have written. The application's own SQL does not change it. */
     public int otherWriteCount() {
         return sentMessages
                 + (transaction instanceof AdoptingTransaction adopting ? work().otherBranches(adopting) : 0);
