@@ -29,7 +29,7 @@ final class EmptyContainers implements Callable<Result> {
     private static final int PAGE_SIZE = 100;
     private static final Duration WATCHED_AFTERWARDS = Duration.ofSeconds(2);
 
-    /** The number of a client's last request. Heartbeats have none. */
+    /** The number of a client's last request. The client's pings have none. */
     private static final Pattern LAST_REQUEST = Pattern.compile("lcxid=0x([0-9a-f]+)");
 
     private record Listing(String text, boolean meetsTarget) {}
@@ -68,7 +68,7 @@ final class EmptyContainers implements Callable<Result> {
     }
 
     private static Listing list(ZooKeeperNode server, ZooKeeperLockStore store) throws Exception {
-        long before = requests(server);
+        long before = awaitHeartbeat(server);
         long start = System.nanoTime();
         boolean hasPage = store.list(Optional.empty(), PAGE_SIZE)
                 .handle((page, failure) -> failure == null)
@@ -87,6 +87,19 @@ final class EmptyContainers implements Callable<Result> {
                         answered - before,
                         late),
                 hasPage && late == 0);
+    }
+
+    /** The store reads a node every ten seconds, which must not count as a request of the listing. Returns the requests so far. */
+    private static long awaitHeartbeat(ZooKeeperNode server) throws IOException, InterruptedException {
+        long before = requests(server);
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (requests(server) == before) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException("The store has sent no heartbeat for a minute");
+            }
+            Thread.sleep(100);
+        }
+        return requests(server);
     }
 
     private static long requests(ZooKeeperNode server) throws IOException {
