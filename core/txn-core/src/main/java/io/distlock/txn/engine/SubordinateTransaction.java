@@ -61,6 +61,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final BranchCounter numbers = new BranchCounter();
 
     private boolean touched;
+    private boolean hasCalls;
     private int adopted;
     private boolean finishing;
     private boolean voted;
@@ -197,6 +198,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         // Directly below the delivery, because the length of a number limits the depth of calls.
         BranchId call = enlistBelow(branch, participant, numbers::nextForCall);
         unanswered.add(call);
+        hasCalls = true;
         return call;
     }
 
@@ -254,6 +256,11 @@ public final class SubordinateTransaction implements AdoptingTransaction {
             working = in(Progress.OPEN);
         }
         working.forEach(calls::overdue);
+    }
+
+    /** Whether a call to another service has joined, whatever its vote was. */
+    public synchronized boolean hasCalls() {
+        return hasCalls;
     }
 
     /** Whether no branch was ever enlisted. */

@@ -108,6 +108,9 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
     @GetMapping("/wait")
     fun waitInGet(): Mono<Long> = Mono.delay(DELAY)
 
+    @PostMapping("/only-wait")
+    fun waitInPost(): Mono<Long> = Mono.delay(DELAY)
+
     @PostMapping("/write-then-wait")
     fun writeThenWait(@RequestParam url: String): Mono<Long> {
         client.post().uri("$url/json?id=indirect&size=1").retrieve().toBodilessEntity()

@@ -42,8 +42,8 @@ open class Orders {
     open fun <T> place(work: () -> T): T = work()
 }
 
-/** An order service, and a stock service on each [Server]. Each has its own PostgreSQL database, and distlock's default settings. */
-class Shop(private val uploads: Path) : AutoCloseable {
+/** An order service, and a stock service on each [Server]. Each has its own PostgreSQL database, and distlock's default settings except for [settings]. */
+class Shop(private val uploads: Path, private vararg val settings: String) : AutoCloseable {
     private val database = PostgresNode.start()
     private val ports = (Server.entries.map { it.service } + "order").associateWith { FreePorts.next() }
     private val stock = Server.entries.associateWith(::startStock)
@@ -107,6 +107,7 @@ class Shop(private val uploads: Path) : AutoCloseable {
                 "distlock.txn.secret=0123456789abcdef0123456789abcdef",
                 *ports.map { (name, port) -> "distlock.txn.http.targets.$name.url=http://127.0.0.1:$port" }.toTypedArray(),
                 *properties,
+                *settings,
             )
             .run()
     }

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.remote.RemoteBranch;
 import org.springframework.http.HttpMethod;
 
@@ -18,10 +19,15 @@ final class HandlerThreadCheck {
         boolean hasWork = ThreadTransaction.current()
                 .filter(thread -> thread.mayHaveWritten() || thread.otherWriteCount() > 0)
                 .isPresent();
-        if (!hasWork && !HttpMethod.GET.equals(method) && !HttpMethod.HEAD.equals(method)) {
-            branch.subordinate()
-                    .problems()
-                    .reportAtCommit(CallProblem.HANDLER_ON_OTHER_THREAD, handler.isEmpty() ? "a request" : handler);
+        if (hasWork || HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method)) {
+            return;
+        }
+        TransactionProblems problems = branch.subordinate().problems();
+        String name = handler.isEmpty() ? "a request" : handler;
+        if (branch.subordinate().hasCalls()) { // a lookup may be all its work, which released settings accept
+            problems.application().warn(CallProblem.HANDLER_ON_OTHER_THREAD, name);
+        } else {
+            problems.reportAtCommit(CallProblem.HANDLER_ON_OTHER_THREAD, name);
         }
     }
 }
