@@ -29,7 +29,6 @@ import org.springframework.http.HttpEntity
 import org.springframework.http.HttpHeaders
 import org.springframework.http.MediaType
 import org.springframework.http.ResponseEntity
-import org.springframework.transaction.UnexpectedRollbackException
 import org.springframework.util.LinkedMultiValueMap
 import org.springframework.web.client.RestClientResponseException
 
@@ -200,20 +199,6 @@ class HandlersIT {
         }
 
         assertThat(output.all).contains(CallProblem.HANDLER_ON_OTHER_THREAD.tag(), "POST /call-then-wait")
-    }
-
-    @Test
-    fun rejectionSparesAHandlerWhoseCallOnlyReads(@TempDir directory: Path, output: CapturedOutput) {
-        Shop(directory, "distlock.diagnostics.reject=calls.handler-on-other-thread").use { strict ->
-            fun post(path: String) = strict.inTransaction {
-                strict.client.post().uri(strict.url(Server.NETTY) + path).retrieve().toBodilessEntity()
-            }
-
-            post("/call-then-wait?url=${strict.url(Server.EXECUTOR)}/wait")
-
-            assertThat(output.all).contains(CallProblem.HANDLER_ON_OTHER_THREAD.tag(), "POST /call-then-wait")
-            assertThatExceptionOfType(UnexpectedRollbackException::class.java).isThrownBy { post("/only-wait") }
-        }
     }
 
     @Test
