@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /**
- * Compares aged stores with empty ones, and fails if a case misses its target by more than is known. {@code --only} is a regular expression here.
+ * Compares aged stores with empty ones, and fails if a case misses its target. {@code --only} is a regular expression here.
  *
  * @param databases those of the cleanup: {@code postgresql}, {@code mysql} or both
  */
@@ -37,7 +37,7 @@ public record Aged(List<String> databases) implements Subject {
             System.out.println(row);
             table.add(row);
             Files.write(Files.createDirectories(Path.of("target", "benchmarks")).resolve("aged.txt"), table);
-            if (!result.isAcceptable()) {
+            if (!result.meetsTarget()) {
                 missed.add(one.getKey());
             }
         }

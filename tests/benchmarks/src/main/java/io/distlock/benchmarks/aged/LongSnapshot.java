@@ -29,9 +29,6 @@ record LongSnapshot(boolean isOrdered, boolean hasFewKeys) implements Callable<R
     private static final Duration TARGET = Duration.ofSeconds(1);
     private static final Duration DRAIN_LIMIT = Duration.ofMinutes(1);
 
-    /** Each load of a busy key reads the whole table, so few ordered keys miss the target on a small server. */
-    private static final Duration LIMIT_FOR_FEW_ORDERED_KEYS = Duration.ofSeconds(5);
-
     /** Replaces the 43 bits of a lane that depend on the key. */
     private static final String RANDOM_LANE = "((lane >> 43) << 43) + floor(random() * 2 ^ 43)::bigint";
 
@@ -62,10 +59,6 @@ record LongSnapshot(boolean isOrdered, boolean hasFewKeys) implements Callable<R
             return isComplete && isInOrder;
         }
 
-        boolean isWithin(Duration limit) {
-            return isCorrect() && median.compareTo(limit) < 0;
-        }
-
         String text() {
             return String.format(
                     Locale.ROOT,
@@ -92,12 +85,10 @@ record LongSnapshot(boolean isOrdered, boolean hasFewKeys) implements Callable<R
             age(database);
             // Ordered relays begin with several full sweeps, while they divide their slots.
             Delays aged = isOrdered ? measure(database, 30, 30) : measure(database, 3, 15);
-            Duration limit = isOrdered && hasFewKeys ? LIMIT_FOR_FEW_ORDERED_KEYS : TARGET;
             return new Result(
                     empty.text(),
                     aged.text(),
-                    empty.isCorrect() && aged.isWithin(TARGET),
-                    empty.isCorrect() && aged.isWithin(limit));
+                    empty.isCorrect() && aged.isCorrect() && aged.median().compareTo(TARGET) < 0);
         }
     }
 
