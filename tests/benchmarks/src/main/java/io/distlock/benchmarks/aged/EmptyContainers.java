@@ -1,9 +1,12 @@
 package io.distlock.benchmarks.aged;
 
+import io.distlock.devservers.Await;
+import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.ZooKeeperNode;
 import io.distlock.lock.zookeeper.ZooKeeperLockStore;
 import io.distlock.lock.zookeeper.ZooKeeperLockStoreOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -90,19 +93,13 @@ final class EmptyContainers implements Callable<Result> {
     }
 
     /** The store reads a node every ten seconds, which must not count as a request of the listing. Returns the requests so far. */
-    private static long awaitHeartbeat(ZooKeeperNode server) throws IOException, InterruptedException {
+    private static long awaitHeartbeat(ZooKeeperNode server) {
         long before = requests(server);
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (requests(server) == before) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("The store has sent no heartbeat for a minute");
-            }
-            Thread.sleep(100);
-        }
+        Await.until("the store sends a heartbeat", TestTimeout.LIMIT, () -> requests(server) > before);
         return requests(server);
     }
 
-    private static long requests(ZooKeeperNode server) throws IOException {
+    private static long requests(ZooKeeperNode server) {
         try (Socket socket = new Socket(server.host(), server.port())) {
             socket.getOutputStream().write("cons".getBytes(StandardCharsets.US_ASCII));
             String connections = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
@@ -114,6 +111,8 @@ final class EmptyContainers implements Callable<Result> {
                             .orElseThrow()
                             .group(1),
                     16);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
