@@ -19,7 +19,8 @@ class DeliberateBugsTests {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void bugIsCaught(Bug bug) {
-        Seeds seeds = Seeds.first(BUDGET).likely(2_692, 1_074, 759, 384).sometimes(RegisterSimulationTests.SOMETIMES);
+        Seeds seeds =
+                Seeds.first(BUDGET).likely(2_692, 1_074, 759, 384, 12_442).sometimes(RegisterSimulationTests.SOMETIMES);
 
         Seeds.Finding finding =
                 seeds.mustCatch(bug.name(), simulation -> new RegisterScenario(simulation, model(bug), bug).play());

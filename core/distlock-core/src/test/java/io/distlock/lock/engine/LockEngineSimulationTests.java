@@ -26,7 +26,7 @@ class LockEngineSimulationTests {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void deliberateBugIsCaught(LockEngineBug bug) {
         Seeds.first(4_000)
-                .likely(53, 823, 94, 1582, 79, 49, 318)
+                .likely(53, 823, 94, 1582, 79, 49, 318, 702)
                 .sometimes(LockEngineScenario.SOMETIMES)
                 .mustCatch(bug.name(), simulation -> new LockEngineScenario(simulation, bug, false).play());
     }

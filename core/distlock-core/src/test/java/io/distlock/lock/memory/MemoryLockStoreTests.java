@@ -1,5 +1,9 @@
 package io.distlock.lock.memory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.spi.LockStore;
 import io.distlock.tck.lock.FairContract;
 import io.distlock.tck.lock.HintsContract;
@@ -14,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The contract on a virtual clock, which every look moves on. */
@@ -26,6 +31,8 @@ class MemoryLockStoreTests extends LockStoreFixture
                 SeveralKeysContract {
 
     private static final long START_MICROS = 1_800_000_000_000_000L;
+    private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration VIRTUAL_LIMIT = Duration.ofMinutes(2);
 
     private final AtomicLong micros = new AtomicLong(START_MICROS);
     private final Queue<Runnable> hints = new ArrayDeque<>();
@@ -62,6 +69,23 @@ class MemoryLockStoreTests extends LockStoreFixture
                 // as an executor does: a listener that throws harms nobody else
             }
         }
+    }
+
+    /** Polls without a pause, because only the virtual clock changes the store. */
+    @Override
+    protected void eventually(Callable<Boolean> condition) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofNanos(1))
+                .atMost(TestTimeout.LIMIT)
+                .until(() -> {
+                    if (condition.call()) {
+                        return true;
+                    }
+                    elapse(POLL);
+                    assertThat(Duration.ofNanos(nanoTime())).as("Virtual time").isLessThan(VIRTUAL_LIMIT);
+                    return false;
+                });
     }
 
     @Override

@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -128,7 +130,7 @@ final class Clients implements AfterEachCallback {
 
     /** Removes all that the server does not remove by itself soon. */
     static void empty(CuratorFramework client) {
-        await().atMost(TestTimeout.LIMIT).until(() -> {
+        await().atMost(TestTimeout.LIMIT).pollDelay(Duration.ZERO).until(() -> {
             for (String path : nodes(client).descendingSet()) {
                 try {
                     client.delete().quietly().forPath(path);
@@ -156,12 +158,22 @@ final class Clients implements AfterEachCallback {
         }
     }
 
-    /** In the reverse order of opening. */
+    /** Closes the users of the clients in reverse order, and then all clients concurrently, because closing one pauses for 100 ms. */
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
+        List<CuratorFramework> clients = new ArrayList<>();
         for (int i = opened.size() - 1; i >= 0; i--) {
-            opened.get(i).close();
+            if (opened.get(i) instanceof CuratorFramework client) {
+                clients.add(client);
+            } else {
+                opened.get(i).close();
+            }
         }
         opened.clear();
+        Executor ownThread = task -> new Thread(task, "close-client").start();
+        List<CompletableFuture<Void>> closing = clients.stream()
+                .map(client -> CompletableFuture.runAsync(client::close, ownThread))
+                .toList();
+        closing.forEach(CompletableFuture::join);
     }
 }
