@@ -112,6 +112,8 @@
     <it.groups>smoke</it.groups>
     <it.excluded>crash</it.excluded>
     <test.skip>${maven.test.skip}</test.skip>
+    <!-- the standard build also omits all unit tests under tests/ and samples/ -->
+    <test.skip-unpublished>true</test.skip-unpublished>
     <maven.test.skip>false</maven.test.skip>
     <!-- what tests log goes to target/*-reports; the profiles whose tests print figures or traces turn this off -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -755,6 +757,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- "./mvnw spotless:apply" formats the code, and ".ci/run format" checks it -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>${spotless.version}</version>
@@ -765,15 +768,6 @@
             </palantirJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <!-- "./mvnw spotless:apply" mends what this finds; first, because tests take minutes -->
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <!-- consumers cannot see this build's command line, so installed and deployed POMs contain the version and the publisher as values -->
@@ -884,16 +878,6 @@
           </plugin>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>default</id>
@@ -1034,6 +1018,7 @@
       </activation>
       <properties>
         <test.excluded/>
+        <test.skip-unpublished>${maven.test.skip}</test.skip-unpublished>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
@@ -1079,7 +1064,6 @@
       <id>demo</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -1110,8 +1094,16 @@
       <id>full</id>
       <properties>
         <test.excluded/>
+        <test.skip-unpublished>${maven.test.skip}</test.skip-unpublished>
         <it.groups/>
         <it.excluded/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- with the profile "full": of the unit tests, only those that the standard build omits -->
+      <id>slow</id>
+      <properties>
+        <test.groups>slow</test.groups>
       </properties>
     </profile>
     <profile>
@@ -1136,6 +1128,7 @@
       <id>long</id>
       <properties>
         <test.excluded/>
+        <test.skip-unpublished>${maven.test.skip}</test.skip-unpublished>
         <it.groups/>
         <it.excluded/>
         <simulation.jvm>${long-lived.jvm}</simulation.jvm>
@@ -1150,6 +1143,7 @@
       <id>soak</id>
       <properties>
         <test.excluded/>
+        <test.skip-unpublished>${maven.test.skip}</test.skip-unpublished>
         <it.groups/>
         <it.excluded/>
         <!-- stack traces cost a tenth of the time; replay a failed seed to get them -->

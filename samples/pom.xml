@@ -31,6 +31,9 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- the standard build omits the unit tests of these modules, so the profile "slow" runs them whatever their tags -->
+    <test.skip>${test.skip-unpublished}</test.skip>
+    <test.groups/>
     <!-- JDK 25 warns when Netty loads a native library -->
     <spring-boot.run.jvmArguments>--enable-native-access=ALL-UNNAMED</spring-boot.run.jvmArguments>
   </properties>

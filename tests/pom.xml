@@ -16,12 +16,11 @@
   <modules>
     <module>simulation</module>
     <module>dev-servers</module>
+    <module>microservice-tests</module>
     <module>fault-tests</module>
     <module>neighbour-tests</module>
     <module>annotation-tests</module>
     <module>combined-tests</module>
-    <module>kotlin-tests</module>
-    <module>microservice-tests</module>
     <module>adoption-tests</module>
     <module>behavior-tests</module>
     <module>message-tests</module>
@@ -33,13 +32,46 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- the standard build omits the unit tests of these modules, so the profile "slow" runs them whatever their tags -->
+    <test.skip>${test.skip-unpublished}</test.skip>
+    <test.groups/>
   </properties>
 
   <profiles>
+    <!-- The standard build omits kotlin-tests, so that it neither downloads nor runs the Kotlin compiler -->
+    <profile>
+      <id>full</id>
+      <modules>
+        <module>kotlin-tests</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <modules>
+        <module>kotlin-tests</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <modules>
+        <module>kotlin-tests</module>
+      </modules>
+    </profile>
     <profile>
       <id>testcontainers</id>
       <modules>
         <module>container-tests</module>
+        <module>kotlin-tests</module>
       </modules>
     </profile>
     <profile>

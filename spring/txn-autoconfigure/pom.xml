@@ -16,7 +16,6 @@
 
   <properties>
     <automatic.module.name>io.distlock.txn.autoconfigure.base</automatic.module.name>
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /** The arrows between packages that the design allows. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.distlock.consensus", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 

@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.sql.DatabaseMetaData;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** The arrows between packages that the design allows. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.distlock.lock", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 

@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.sql.DatabaseMetaData;
@@ -18,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** The arrows between packages that the design allows. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.distlock.txn", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTests {
 

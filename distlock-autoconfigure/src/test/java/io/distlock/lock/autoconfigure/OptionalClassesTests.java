@@ -6,6 +6,7 @@ import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.springframework.core.annotation.AnnotationAttributes;
 import org.springframework.core.type.AnnotationMetadata;
 
 /** The auto-configurations as Spring Boot imports them, when whole libraries are missing. */
+@Tag("slow")
 class OptionalClassesTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

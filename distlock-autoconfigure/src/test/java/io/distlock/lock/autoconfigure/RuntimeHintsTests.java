@@ -10,6 +10,7 @@ import io.distlock.lock.autoconfigure.zookeeper.ZooKeeperLockProperties;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.MemberCategory;
@@ -24,6 +25,7 @@ import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.aot.TestContextAotGenerator;
 
 /** What ahead-of-time processing of an application keeps for a native image. */
+@Tag("slow")
 @ContextConfiguration(classes = RuntimeHintsTests.Application.class)
 class RuntimeHintsTests {
 

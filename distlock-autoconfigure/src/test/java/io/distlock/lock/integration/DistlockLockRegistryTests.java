@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.LockStore;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
 
+@Tag("slow")
 class DistlockLockRegistryTests extends LockRegistryContract {
 
     private final MemoryLockStore memory = MemoryLockStore.create();

@@ -16,6 +16,7 @@ import org.hibernate.Session;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -36,6 +37,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Hibernate would write its changes as a part of the commit; the locks are checked when they are written. */
+@Tag("slow")
 class FencedJpaTransactionTests {
 
     private static final String URL = "jdbc:h2:mem:fencedjpa;DB_CLOSE_DELAY=-1";

@@ -10,6 +10,7 @@ import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockLostException;
 import jakarta.transaction.Status;
 import jakarta.transaction.UserTransaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -22,6 +23,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** With JTA an entity manager is closed before the last check; {@link FencedJpaTransactionTests} has the other ones. */
+@Tag("slow")
 class LateWritesTests {
 
     @Test

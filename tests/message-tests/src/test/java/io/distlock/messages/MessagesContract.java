@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -61,7 +60,6 @@ abstract class MessagesContract<B extends TestBroker> {
     }
 
     @Test
-    @Tag("smoke")
     void messagesOfBothServicesArriveInOrderWithKeyHeadersAndTrace() {
         broker.declare("committed");
         List<String> many = IntStream.range(0, 70).mapToObj(i -> "order-" + i).toList();
@@ -82,7 +80,6 @@ abstract class MessagesContract<B extends TestBroker> {
     }
 
     @Test
-    @Tag("smoke")
     void nothingArrivesAfterARollback() {
         broker.declare("rolled-back");
 

@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.sql.DatabaseMetaData;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.distlock.txn.autoconfigure", importOptions = DoNotIncludeTests.class)
 class ArchitectureTests {
 

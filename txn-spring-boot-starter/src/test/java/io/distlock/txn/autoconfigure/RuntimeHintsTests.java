@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
@@ -33,6 +34,7 @@ import org.springframework.test.context.aot.TestContextAotGenerator;
 import org.springframework.util.ClassUtils;
 
 /** Ahead-of-time processing of a whole application. */
+@Tag("slow")
 @ContextConfiguration(classes = RuntimeHintsTests.Application.class)
 class RuntimeHintsTests {
 

@@ -3,11 +3,13 @@ package io.distlock.lock.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Safety and liveness when the features of locks are used together. */
+@Tag("slow")
 class CombinedFeaturesSimulationTests {
 
     @Test

@@ -1,11 +1,13 @@
 package io.distlock.lock.engine;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reading together, writing alone and several locks at once, over a bad network. */
+@Tag("slow")
 class LockModesSimulationTests {
 
     @Test

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.engine.SequenceLockScenario.Bug;
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The sequence lock of optimistic locks on a faulty network, and what it would do with one rule broken. */
+@Tag("slow")
 class SequenceLockSimulationTests {
 
     @Test

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Candidates that stop, resign, stand still, die and lose their store; then one of the living leads, and no two at any time. */
+@Tag("slow")
 class LeaderSimulationTests {
 
     private static final String KEY = LeaderFixture.REQUEST.key().id();

@@ -1,11 +1,13 @@
 package io.distlock.lock.quorum;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Engine, store and registers against acceptors and a network that fail, with processes that stop, die and have their own time. */
+@Tag("slow")
 class QuorumLockSimulationTests {
 
     @Test

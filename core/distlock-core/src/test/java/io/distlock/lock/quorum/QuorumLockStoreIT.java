@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract on three real servers. */
+@Tag("smoke")
 class QuorumLockStoreIT extends QuorumLockStoreFixture {
 
     private static List<RedisServer> servers;

@@ -2,8 +2,10 @@ package io.distlock.lock.quorum;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** The contract on acceptors in memory. */
+@Tag("slow")
 class QuorumLockStoreTests extends QuorumLockStoreFixture {
 
     private static Registers registers;

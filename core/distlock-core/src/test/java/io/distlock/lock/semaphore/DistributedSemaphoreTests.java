@@ -28,9 +28,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract in memory, and what does not depend on the store. */
+@Tag("slow")
 class DistributedSemaphoreTests extends SemaphoreContract {
 
     private final MemoryLockStore store = MemoryLockStore.create();

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes that take permits, stand still and die: never more than so many are valid, and in the end all are to be had. */
+@Tag("slow")
 class SemaphoreSimulationTests {
 
     private static final int PERMITS = 3;

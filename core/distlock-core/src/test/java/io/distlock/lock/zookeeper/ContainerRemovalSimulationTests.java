@@ -19,9 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.zookeeper.data.ACL;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The container of a lock is removed when it is empty, and the sequence numbers of its nodes restart. */
+@Tag("slow")
 class ContainerRemovalSimulationTests {
 
     private static final LockKey KEY = LockKey.of("stock", 1);

@@ -1,11 +1,13 @@
 package io.distlock.lock.zookeeper;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The store and the engine on an ensemble whose sessions end at other times for the servers than for their clients. */
+@Tag("slow")
 class ZooKeeperLockSimulationTests {
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.simulation.Scenario;
 import io.distlock.simulation.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions across services whose instances see different databases, alongside a copy of the environment or during a failover. */
+@Tag("slow")
 @ExtendWith(SilentLog.class)
 class DeploymentSimulationTests {
 

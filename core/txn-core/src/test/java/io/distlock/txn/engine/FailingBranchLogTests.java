@@ -26,9 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A branch that goes on failing to do what was decided is told of in the log, which goes to the standard error stream here. */
+@Tag("slow")
 class FailingBranchLogTests {
 
     private static final int BRANCHES = 12;

@@ -3,12 +3,14 @@ package io.distlock.txn.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.simulation.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Transactions across services that each have their own log, on a faulty network with crashes. */
+@Tag("slow")
 @ExtendWith(SilentLog.class)
 class ServiceLogSimulationTests {
 

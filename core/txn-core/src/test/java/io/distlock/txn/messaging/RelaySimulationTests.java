@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.simulation.Seeds;
 import io.distlock.txn.engine.SilentLog;
 import io.distlock.txn.messaging.RelayScenario.Bug;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three instances deliver ordered messages while they pause, crash and restart, and while the broker and the database fail. */
+@Tag("slow")
 @ExtendWith(SilentLog.class)
 class RelaySimulationTests {
 

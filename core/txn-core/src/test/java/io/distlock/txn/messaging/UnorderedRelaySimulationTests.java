@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.simulation.Seeds;
 import io.distlock.txn.engine.SilentLog;
 import io.distlock.txn.messaging.UnorderedRelayScenario.Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two instances deliver messages without {@code ordered} to a broker that is slow, has a dead partition, or fails. */
+@Tag("slow")
 @ExtendWith(SilentLog.class)
 class UnorderedRelaySimulationTests {
 

@@ -18,6 +18,7 @@ import io.lettuce.core.RedisURI;
 import java.util.List;
 import javax.net.ssl.SSLSocketFactory;
 import org.assertj.core.api.AbstractStringAssert;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import redis.clients.jedis.util.Pool;
 
 /** Which servers are chosen, and what is refused; without any server. */
+@Tag("slow")
 class RedisServerLookupTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -9,6 +9,7 @@ import io.lettuce.core.RedisCredentials;
 import io.lettuce.core.RedisURI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
@@ -16,6 +17,7 @@ import org.redisson.config.Credentials;
 import org.redisson.config.SslVerificationMode;
 
 /** Without Redisson's own factory: what counts is the field with its client. */
+@Tag("slow")
 class RedissonServersTests {
 
     private final Config config = new Config();

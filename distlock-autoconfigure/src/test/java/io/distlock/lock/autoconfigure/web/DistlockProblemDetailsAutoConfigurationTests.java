@@ -8,6 +8,7 @@ import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.OptimisticConflictException;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
+@Tag("slow")
 class DistlockProblemDetailsAutoConfigurationTests {
 
     private static final String SECRET = "stock:sku-1 is held by pod-7";

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.when;
 import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.LockEngines;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
@@ -24,6 +25,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** The servers that Testcontainers and Docker Compose run, as Spring Boot asks for them; without an engine of Docker. */
+@Tag("slow")
 class ZooKeeperServiceConnectionTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

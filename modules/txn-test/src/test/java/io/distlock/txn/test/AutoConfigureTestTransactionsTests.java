@@ -8,6 +8,7 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Confirm;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -21,6 +22,7 @@ import org.springframework.test.context.transaction.AfterTransaction;
 import org.springframework.transaction.annotation.Transactional;
 
 /** An application with a database and a participant. */
+@Tag("slow")
 @SpringBootTest
 @AutoConfigureTestTransactions
 class AutoConfigureTestTransactionsTests {

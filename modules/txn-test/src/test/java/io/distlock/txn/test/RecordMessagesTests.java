@@ -11,6 +11,7 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -23,6 +24,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 /** An application that enables messages, without a broker or its library. */
+@Tag("slow")
 @TestPropertySource(
         properties = {
             "distlock.txn.messages.enabled=true",

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Runs Spring Boot's auto-configuration up to the bean definitions. The nightly step starter-effects uses the real starters. */
+@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("removal") // RestTemplate
 class StarterDependencyCheckTests {

@@ -12,6 +12,7 @@ import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ssl.SslBundle;
@@ -21,6 +22,7 @@ import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
+@Tag("slow")
 class TlsFilesTests {
 
     private static final SplittableRandom RANDOM = new SplittableRandom(7);

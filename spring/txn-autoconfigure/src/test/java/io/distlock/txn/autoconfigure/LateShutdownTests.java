@@ -9,6 +9,7 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.jdbc.DistributedTransactionJdbcAutoConfiguration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
@@ -17,6 +18,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** An executor that finishes its tasks when it is destroyed. It is the first bean, so Spring destroys it last. */
+@Tag("slow")
 class LateShutdownTests {
 
     private final ThreadPoolTaskExecutor executor = executorAwaitingTermination();

@@ -7,6 +7,7 @@ import static org.springframework.aot.hint.predicate.RuntimeHintsPredicates.reso
 import io.distlock.consensus.Register;
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.RuntimeHints;
@@ -19,6 +20,7 @@ import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.aot.TestContextAotGenerator;
 
 /** What ahead-of-time processing of an application keeps for a native image. */
+@Tag("slow")
 @ContextConfiguration(classes = RuntimeHintsTests.Application.class)
 class RuntimeHintsTests {
 

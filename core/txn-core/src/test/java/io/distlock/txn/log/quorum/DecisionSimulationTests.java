@@ -2,10 +2,12 @@ package io.distlock.txn.log.quorum;
 
 import io.distlock.simulation.Seeds;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Log and registers of production over many seeds: one outcome for everybody, whatever happens to the coordinator. */
+@Tag("slow")
 class DecisionSimulationTests {
 
     private static final int SEEDS = 1_200;

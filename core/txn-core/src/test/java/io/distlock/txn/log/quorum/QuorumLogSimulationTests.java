@@ -5,11 +5,13 @@ import io.distlock.simulation.Simulation;
 import io.distlock.txn.engine.SilentLog;
 import io.distlock.txn.engine.TransactionScenario;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Engine, recovery, log and registers of production on simulated acceptors, with the faults of the transaction simulation. */
+@Tag("slow")
 @ExtendWith(SilentLog.class)
 class QuorumLogSimulationTests {
 

@@ -21,11 +21,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** For generated classes, a repeat gives its caller what the first call gave, or the difference is reported. {@code -Dreplay.seed} selects others. */
+@Tag("slow")
 class ReplayPropertyTests {
 
     private static final long SEED = Long.getLong("replay.seed", 1);

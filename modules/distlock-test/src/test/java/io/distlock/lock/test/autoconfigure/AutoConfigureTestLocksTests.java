@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -29,6 +30,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** An application that is set up for Redis, and for ZooKeeper too, is tested without either. */
+@Tag("slow")
 @SpringBootTest(properties = {"distlock.store=redis", "distlock.locks.stock.wait-time=1m"})
 @AutoConfigureTestLocks
 class AutoConfigureTestLocksTests {

@@ -11,6 +11,7 @@ import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** A slice gets locks, unless it has made its own arrangements. */
+@Tag("slow")
 @SpringJUnitConfig(SliceLocksTests.Slice.class)
 @OverrideAutoConfiguration(enabled = false)
 @TestPropertySource(properties = "distlock.lease-time=${UNRESOLVED_LEASE}")

@@ -7,6 +7,7 @@ import static org.mockito.BDDMockito.given;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest;
@@ -14,6 +15,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 
+@Tag("slow")
 @WebMvcTest(properties = "spring.mvc.problemdetails.enabled=true")
 class BookControllerTests {
 

@@ -8,12 +8,14 @@ import static org.mockito.BDDMockito.given;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 /** The whole application with a mock in the place of its locks. */
+@Tag("slow")
 @SpringBootTest
 class BookServiceTests {
 

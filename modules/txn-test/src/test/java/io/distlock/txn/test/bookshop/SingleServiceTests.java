@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.LockManager;
 import io.distlock.txn.test.AutoConfigureTestTransactions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.jdbc.test.autoconfigure.AutoConfigureTestDatabase;
@@ -13,6 +14,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.transaction.AfterTransaction;
 
 /** JPA with joined connections, on the unpooled database that Spring Boot provides for tests. */
+@Tag("slow")
 @SpringBootTest
 @ActiveProfiles("services")
 @MockitoBean(types = LockManager.class)

@@ -3,6 +3,7 @@ package io.distlock.txn.test.bookshop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.lock.LockManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -11,6 +12,7 @@ import org.springframework.test.context.transaction.AfterTransaction;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A test that was written before the application listed services and annotated its method. */
+@Tag("slow")
 @SpringBootTest(
         properties = {
             "spring.application.name=bookshop",

@@ -11,6 +11,7 @@ import io.distlock.lock.concurrent.ThreadLock;
 import io.distlock.lock.concurrent.ThreadLocks;
 import io.distlock.lock.test.autoconfigure.AutoConfigureTestLocks;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -20,6 +21,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.test.context.transaction.TestTransaction;
 
 /** Each way to lock works in a slice, also with stores whose beans are outside it. */
+@Tag("slow")
 @DataJpaTest(properties = {"distlock.store=mainStore", "distlock.locks.run.store=etcd", "distlock.strict=true"})
 @AutoConfigureTestLocks
 class LockSliceTests {

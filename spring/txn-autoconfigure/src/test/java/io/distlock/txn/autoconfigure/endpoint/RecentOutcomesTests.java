@@ -59,6 +59,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.client.HttpClientErrorException;
 
 /** From an annotated method to the endpoint, the log line, the span and the meter. */
+@Tag("slow")
 @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class RecentOutcomesTests {
 

@@ -2,7 +2,9 @@ package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class IdempotentTests extends IdempotentContract {
 
     @Override

@@ -13,6 +13,7 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -22,6 +23,7 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.resilience.retry.MethodRetryPredicate;
 import org.springframework.transaction.TransactionException;
 
+@Tag("slow")
 class InDoubtRetryCheckTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -56,6 +57,7 @@ import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Reports of transaction and TCC annotations that have no effect, and their absence for correct code. */
+@Tag("slow")
 class IneffectiveAnnotationTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -13,6 +13,7 @@ import jakarta.persistence.Id;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -29,6 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A check that cannot inspect the application's code does not fail the transaction. */
+@Tag("slow")
 class UninspectableClassTests {
 
     private final DataSource east = database();

@@ -14,6 +14,7 @@ import io.distlock.txn.tcc.Try;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionOperations;
 
 /** What a developer learns about the local transaction in which a try has worked. */
+@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class TryTransactionTests {
 

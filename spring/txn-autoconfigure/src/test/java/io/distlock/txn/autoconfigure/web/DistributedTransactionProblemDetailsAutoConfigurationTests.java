@@ -9,6 +9,7 @@ import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
 /** With the exceptions that methods with {@link io.distlock.txn.DistributedTransaction} throw. */
+@Tag("slow")
 class DistributedTransactionProblemDetailsAutoConfigurationTests {
 
     private static final String SECRET = "branch billing-db of order-4711";

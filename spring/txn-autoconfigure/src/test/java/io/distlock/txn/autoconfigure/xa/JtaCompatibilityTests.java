@@ -23,6 +23,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Ordinary Spring code and settings in JTA mode, on H2. */
+@Tag("slow")
 @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class JtaCompatibilityTests {
 

@@ -8,6 +8,7 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /** The servers of the log that Testcontainers and Docker Compose run; without an engine of Docker. */
+@Tag("slow")
 class ZooKeeperLogServiceConnectionTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.amqp.rabbit.connection.ConnectionFactory;
 import org.springframework.amqp.rabbit.connection.SimpleRoutingConnectionFactory;
@@ -31,6 +32,7 @@ import org.springframework.kafka.support.serializer.JacksonJsonSerializer;
 import org.springframework.messaging.support.GenericMessage;
 
 /** What happens to a message before it is stored. No broker is contacted. */
+@Tag("slow")
 class BrokerSerializationTests {
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();

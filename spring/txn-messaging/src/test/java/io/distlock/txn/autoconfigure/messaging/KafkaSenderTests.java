@@ -27,12 +27,14 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 
 /** How the sender handles the failures of its producer. No broker is contacted. */
+@Tag("slow")
 class KafkaSenderTests {
 
     private static final StoredMessage MESSAGE = new StoredMessage("1", "kafka", "template", "orders", Map.of());

@@ -11,6 +11,7 @@ import io.distlock.txn.remote.RemoteHeaders;
 import java.io.ByteArrayInputStream;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +26,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
 /** Requests that are not branches are sent as they are without the library. */
+@Tag("slow")
 @SuppressWarnings("removal") // RestTemplate
 class ClientStreamingTests {
 

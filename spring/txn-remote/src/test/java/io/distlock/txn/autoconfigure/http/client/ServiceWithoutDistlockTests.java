@@ -9,10 +9,12 @@ import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ServiceWithoutDistlockTests {
 
     @AutoClose
