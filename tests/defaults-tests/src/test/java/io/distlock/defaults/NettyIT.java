@@ -11,7 +11,7 @@ import io.distlock.devservers.RedisNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The only setup that the gate runs. */
+/** The smallest setup, for a quick check. */
 class NettyIT {
 
     @Test
