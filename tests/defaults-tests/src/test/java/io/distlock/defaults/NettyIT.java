@@ -11,7 +11,7 @@ import io.distlock.devservers.RedisNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The smallest setup, for a quick check. */
+/** One WebFlux service on Netty, with locks and transactions. */
 class NettyIT {
 
     @Test
