@@ -131,6 +131,7 @@ final class LaneFinder {
     long sweep(int slots, Predicate<Sighting> isLoadable, Duration interval) throws Exception {
         Predicate<Sighting> isWanted = row -> Lane.isIn(row.lane(), slots) && isLoadable.test(row);
         long now = nanoTime.getAsLong();
+        takePage(isWanted, interval); // frees the reader for a full sweep, before another backlog takes it
         if (pages.isIdle() && now - nextSweepNanos >= 0) {
             isRequested &= cursor != NO_CURSOR;
             try {

@@ -191,6 +191,26 @@ class SlowSweepsIT extends RelayFixture {
     }
 
     @Test
+    void twoBacklogsDoNotSuspendFullSweeps() throws Exception {
+        writer.commitThrough("t", values("k", 6000));
+        writer.commitThrough("u", values("k", 6000));
+        execute("UPDATE distlock_txn_message SET held = TRUE");
+        wholeTable = Duration.ofMillis(150);
+        for (int step = 0; step < 100 && queriesWith(RECENT_SWEEP).isEmpty(); step++) {
+            stepWithBackground();
+        }
+        stepWithBackground();
+        queries.clear();
+
+        reader.nanos += wholeTable.toNanos() * LaneFinder.DUTY_DIVISOR;
+        for (int step = 0; step < 4; step++) {
+            stepWithBackground();
+        }
+
+        assertThat(queriesWith(FULL_SWEEP)).isNotEmpty();
+    }
+
+    @Test
     void busyLanesShareASequentialLoad() throws Exception {
         indexedLoad = Duration.ofSeconds(1);
         sequentialLoad = Duration.ofMillis(200);
