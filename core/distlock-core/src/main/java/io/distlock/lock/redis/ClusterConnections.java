@@ -165,10 +165,20 @@ final class ClusterConnections implements RedisConnections {
                 : Optional.empty();
     }
 
-    /** A promoted replica that no call has needed yet has no connection, and is not missing. */
+    /** Also connects to a promoted replica that no call has needed yet, so that the next check notices if it has failed too. */
     private boolean missesMaster(StatefulRedisClusterConnection<String, String> cluster) {
-        return cluster.getPartitions().stream()
-                .anyMatch(node -> isMaster(node) && nodes.containsKey(addressOf(node)) && !isConnected(node));
+        boolean isMissing = false;
+        for (RedisClusterNode node : cluster.getPartitions()) {
+            if (!isMaster(node)) {
+                continue;
+            }
+            if (nodes.containsKey(addressOf(node))) {
+                isMissing |= !isConnected(node);
+            } else {
+                var unused = connect(cluster, node);
+            }
+        }
+        return isMissing;
     }
 
     private static boolean isMaster(RedisClusterNode node) {

@@ -102,24 +102,38 @@ class ClusterFailoverIT {
         List<Event> events = new CopyOnWriteArrayList<>();
         Disposable subscription = resources.eventBus().get().subscribe(events::add);
         try (RedisClusterClient idle = RedisClusterClient.create(resources, master.uri())) {
-            idle.setOptions(LockClients.clusterOptions(ClusterClientOptions.builder()
-                    .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
-                            .enablePeriodicRefresh(TestTimeout.NEVER)
-                            .build())
-                    .build()));
-            answer(new ClusterConnections(idle).masterOf("distlock:{" + KEY + "}"));
+            connectWithoutPeriodicRefresh(idle);
 
             master.kill();
-            await().atMost(TestTimeout.LIMIT)
-                    .ignoreExceptions()
-                    .until(() ->
-                            idle.getPartitions().getMasterBySlot(slot).getUri().getPort() == replica.port());
+            awaitMaster(idle, replica);
             awaitFailedReconnections(events, 1); // events arrive asynchronously
             awaitFailedReconnections(events, 3);
 
             assertThat(events).noneMatch(AdaptiveRefreshTriggeredEvent.class::isInstance);
         } finally {
             subscription.dispose();
+            resources.shutdown(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    @Test
+    void idleClientFollowsTwoFailovers() throws Exception {
+        ClientResources resources = LockClients.resources();
+        try (RedisClusterClient idle = RedisClusterClient.create(resources, master.uri())) {
+            connectWithoutPeriodicRefresh(idle);
+            // The first call can connect to the replicas that exist by then.
+            RedisNode unconnected = cluster.addReplicaOf(master);
+            replica.command("CONFIG", "SET", "cluster-replica-no-failover", "yes");
+            master.kill();
+            awaitMaster(idle, unconnected);
+            await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(replica.command("INFO", "replication"))
+                    .contains("master_port:" + unconnected.port(), "master_link_status:up"));
+            replica.command("CONFIG", "SET", "cluster-replica-no-failover", "no");
+
+            unconnected.kill();
+
+            awaitMaster(idle, replica);
+        } finally {
             resources.shutdown(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
@@ -135,6 +149,21 @@ class ClusterFailoverIT {
         answer(connections.close());
 
         assertThat(RedisFixture.failureOf(waiting)).hasMessage("The store is closed");
+    }
+
+    private static void connectWithoutPeriodicRefresh(RedisClusterClient idle) throws Exception {
+        idle.setOptions(LockClients.clusterOptions(ClusterClientOptions.builder()
+                .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
+                        .enablePeriodicRefresh(TestTimeout.NEVER)
+                        .build())
+                .build()));
+        answer(new ClusterConnections(idle).masterOf("distlock:{" + KEY + "}"));
+    }
+
+    private void awaitMaster(RedisClusterClient idle, RedisNode expected) {
+        await().atMost(TestTimeout.LIMIT)
+                .ignoreExceptions()
+                .until(() -> idle.getPartitions().getMasterBySlot(slot).getUri().getPort() == expected.port());
     }
 
     private static void awaitFailedReconnections(List<Event> events, int count) {
