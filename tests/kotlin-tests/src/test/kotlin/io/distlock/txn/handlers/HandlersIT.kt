@@ -1,5 +1,6 @@
 package io.distlock.txn.handlers
 
+import io.distlock.devservers.TestTimeout
 import io.distlock.diagnostics.catalog.CallProblem
 import io.distlock.kotlin.eventually
 import java.nio.file.Files
@@ -8,6 +9,7 @@ import java.util.UUID
 import java.util.concurrent.CompletableFuture
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatExceptionOfType
+import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.AfterAll
 import org.junit.jupiter.api.AfterEach
 import org.junit.jupiter.api.BeforeAll
@@ -80,6 +82,10 @@ class HandlersIT {
     @ParameterizedTest
     @MethodSource
     fun isReportedOnce(server: Server, handler: Handler, output: CapturedOutput) {
+        // Spring's multipart parser does not always switch threads, and a handler that joins needs no report.
+        await("a write that survives its rollback").pollInSameThread().atMost(TestTimeout.LIMIT).until {
+            Call(server, handler, SIZES.last()).apply { sendAndRollBack() }.writer() != null
+        }
         for (size in SIZES) {
             val committed = Call(server, handler, size)
             committed.assertResponse(shop.inTransaction(committed::send))
