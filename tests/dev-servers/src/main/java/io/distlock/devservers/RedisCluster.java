@@ -108,7 +108,7 @@ public final class RedisCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a replica of a master, and returns it once it has the master's data and every master would vote for it. */
+    /** Starts a replica of a master, and returns it once it has the master's data, knows the slots, and every master would vote for it. */
     public RedisNode addReplicaOf(RedisNode master) {
         RedisNode replica = replicas.own(RedisNode.start(RedisMode.CLUSTER, options));
         nodes().forEach(node -> meet(node, replica));
@@ -124,6 +124,10 @@ public final class RedisCluster implements AutoCloseable {
                                 .equals("up")
                         && nodes().stream().allMatch(node -> node.command("CLUSTER", "REPLICAS", masterId)
                                 .contains(id)));
+        // Slots arrive on the cluster bus, later than the data. A replica whose master seems to have none never starts
+        // a failover.
+        Await.until("the replica knows the slots", READY_LIMIT, () -> assignedSlots(replica)
+                .equals(assignedSlots(master)));
         return replica;
     }
 
@@ -176,6 +180,10 @@ public final class RedisCluster implements AutoCloseable {
             source.command(migrate.toArray(String[]::new));
         }
         throw new DevServerException("Slot " + slot + " still has keys after " + MOVE_ROUNDS_MAX + " rounds");
+    }
+
+    private static String assignedSlots(RedisNode node) {
+        return InfoText.ofLines(node.command("CLUSTER", "INFO")).get("cluster_slots_assigned");
     }
 
     private static String idOf(RedisNode node) {
