@@ -165,20 +165,25 @@ final class ClusterConnections implements RedisConnections {
                 : Optional.empty();
     }
 
-    /** Also connects to a promoted replica that no call has needed yet, so that the next check notices if it has failed too. */
+    /**
+     * Whether a slot has no master, or an unreachable one. A node that has just joined can report slots without a master. Also connects to a
+     * promoted replica that no call has needed yet, so that the next check notices if it has failed too.
+     */
     private boolean missesMaster(StatefulRedisClusterConnection<String, String> cluster) {
         boolean isMissing = false;
+        int assignedSlots = 0;
         for (RedisClusterNode node : cluster.getPartitions()) {
             if (!isMaster(node)) {
                 continue;
             }
+            assignedSlots += node.getSlots().size();
             if (nodes.containsKey(addressOf(node))) {
                 isMissing |= !isConnected(node);
             } else {
                 var unused = connect(cluster, node);
             }
         }
-        return isMissing;
+        return isMissing || assignedSlots < SlotHash.SLOT_COUNT;
     }
 
     private static boolean isMaster(RedisClusterNode node) {

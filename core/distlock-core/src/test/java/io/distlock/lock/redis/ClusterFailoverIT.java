@@ -24,6 +24,7 @@ import io.lettuce.core.event.cluster.AdaptiveRefreshTriggeredEvent;
 import io.lettuce.core.event.connection.ReconnectFailedEvent;
 import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -134,6 +135,34 @@ class ClusterFailoverIT {
 
             awaitMaster(idle, replica);
         } finally {
+            resources.shutdown(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Lettuce 6 has no other way to receive events
+    void idleClientKeepsRefreshingWhileSlotsHaveNoMaster() throws Exception {
+        ClientResources resources = LockClients.resources();
+        List<Event> events = new CopyOnWriteArrayList<>();
+        Disposable subscription = resources.eventBus().get().subscribe(events::add);
+        try (RedisClusterClient idle = RedisClusterClient.create(resources, master.uri())) {
+            connectWithoutPeriodicRefresh(idle);
+            List<Integer> slots = idle.getPartitions().getMasterBySlot(slot).getSlots();
+            String first = Collections.min(slots).toString();
+            String last = Collections.max(slots).toString();
+            replica.kill();
+            master.kill();
+            List<RedisNode> survivors =
+                    cluster.nodes().stream().filter(RedisNode::isRunning).toList();
+            survivors.forEach(node -> node.command("CLUSTER", "DELSLOTSRANGE", first, last));
+            await().atMost(TestTimeout.LIMIT).until(() -> idle.getPartitions().getMasterBySlot(slot) == null);
+            awaitFailedReconnections(events, 3); // lets a running refresh end
+
+            survivors.get(0).command("CLUSTER", "ADDSLOTSRANGE", first, last);
+
+            awaitMaster(idle, survivors.get(0));
+        } finally {
+            subscription.dispose();
             resources.shutdown(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }
