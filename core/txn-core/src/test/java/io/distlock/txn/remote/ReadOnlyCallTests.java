@@ -2,6 +2,7 @@ package io.distlock.txn.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.TransactionProblem;
@@ -111,9 +112,10 @@ class ReadOnlyCallTests {
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
 
         assertThat(write.branch()).isEqualTo(lookup.branch());
-        assertThat(services.stock.branches)
-                .containsEntry(duplicate, BranchStatus.ROLLED_BACK)
-                .containsValue(BranchStatus.COMMITTED);
+        assertThat(services.stock.branches).containsValue(BranchStatus.COMMITTED);
+        // A commit does not wait for the rollback of other deliveries.
+        await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(services.stock.branches)
+                .containsEntry(duplicate, BranchStatus.ROLLED_BACK));
     }
 
     private OutgoingCall open() {
