@@ -27,7 +27,7 @@ final class SlotLease {
     private Roster others = new Roster(List.of());
     private volatile Term term = new Term(0, 0, 0);
 
-    /** @param leaving the owned slots that are given up as soon as nothing of them is in flight, unless they are pinned by then */
+    /** @param leaving the owned slots that are given up as soon as nothing of them is in flight */
     private record Term(int owned, int leaving, long untilNanos) {}
 
     SlotLease(MessageStore store, LongSupplier nanoTime, RandomGenerator random, StaleReads staleReads) {
@@ -81,7 +81,7 @@ final class SlotLease {
      * Extends the lease, and moves towards an equal share.
      *
      * @param busy the slots that have messages in flight or results to record
-     * @param pinned the slots that must stay with this instance, even if their handover has begun
+     * @param pinned the slots that must stay with this instance; except in standby, also if their handover has begun
      * @param slow the slots whose messages the caller aborts if standby begins
      * @param unanswered the slots in which a failed request may still reach the broker
      * @param prefersStandby whether to give up all slots, unless no other member would take them
@@ -104,7 +104,8 @@ final class SlotLease {
         boolean standsBy = prefersStandby && rest.activeCount() > 0;
         boolean beginsStandby = standsBy && !isStandby;
         int share = share(standsBy, rest.activeCount() + 1);
-        int released = before.leaving() & ~busy & ~pinned;
+        // A standby completes each handover, because the slot's messages to the unreachable destination would wait.
+        int released = before.leaving() & ~busy & ~(standsBy ? 0 : pinned);
         int kept = before.owned() & ~released;
         int late = (beginsStandby ? slow : 0) | (unanswered & ~kept);
         if (late != 0) { // the next owner must expect late publications

@@ -30,6 +30,24 @@ class SlotLeaseTests {
         assertThat(Integer.bitCount(newcomer.active())).isEqualTo(Lane.SLOTS / 2);
     }
 
+    @Test
+    void standbyCompletesAHandoverThatHasBegun() throws Exception {
+        renew(owner, 0);
+        renew(newcomer, 0);
+        renewInStandby(0);
+        renewInStandby(0);
+        assertThat(owner.active()).isZero();
+
+        renewInStandby(1);
+        renew(newcomer, 0);
+
+        assertThat(Integer.bitCount(newcomer.active())).isEqualTo(Lane.SLOTS);
+    }
+
+    private void renewInStandby(int pinned) throws Exception {
+        assertThat(owner.renew(0, pinned, 0, 0, true)).isTrue();
+    }
+
     private static void renew(SlotLease lease, int pinned) throws Exception {
         assertThat(lease.renew(0, pinned, 0, 0, false)).isTrue();
     }
