@@ -81,7 +81,7 @@ final class SlotLease {
      * Extends the lease, and moves towards an equal share.
      *
      * @param busy the slots that have messages in flight or results to record
-     * @param pinned the slots that must stay with this instance; except in standby, also if their handover has begun
+     * @param pinned the slots that must stay with this instance
      * @param slow the slots whose messages the caller aborts if standby begins
      * @param unanswered the slots in which a failed request may still reach the broker
      * @param prefersStandby whether to give up all slots, unless no other member would take them
@@ -104,8 +104,7 @@ final class SlotLease {
         boolean standsBy = prefersStandby && rest.activeCount() > 0;
         boolean beginsStandby = standsBy && !isStandby;
         int share = share(standsBy, rest.activeCount() + 1);
-        // A standby completes each handover, because the slot's messages to the unreachable destination would wait.
-        int released = before.leaving() & ~busy & ~(standsBy ? 0 : pinned);
+        int released = before.leaving() & ~busy;
         int kept = before.owned() & ~released;
         int late = (beginsStandby ? slow : 0) | (unanswered & ~kept);
         if (late != 0) { // the next owner must expect late publications
