@@ -462,11 +462,7 @@ final class LaneSource implements MessageSource {
         List<RowKey> delivered = new ArrayList<>();
         List<MessageStore.Failure> failures = new ArrayList<>();
         for (Batch batch : ended) {
-            // A delivery can no longer pin a slot whose handover has begun.
-            int kept = Lane.isIn(batch.lane, lease.active()) ? 0 : late.messagesToHandOver(batch.lane);
-            batch.rows
-                    .subList(0, Math.max(0, batch.result.delivered() - kept))
-                    .forEach(row -> delivered.add(row.key()));
+            batch.rows.subList(0, batch.result.delivered()).forEach(row -> delivered.add(row.key()));
             String error = batch.result.error();
             if (error != null) {
                 Row row = batch.rows.get(batch.result.delivered());

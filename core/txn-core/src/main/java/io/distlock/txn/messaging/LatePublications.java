@@ -96,15 +96,6 @@ final class LatePublications {
         return slotsWith(watch -> watch.repairsLeft > 0);
     }
 
-    /**
-     * The number of a lane's latest delivered messages that the next owner must deliver again to take over its repair. That owner repairs
-     * only lanes that still have rows, and only after two deliveries.
-     */
-    int messagesToHandOver(long lane) {
-        Watch watch = lanes.get(lane);
-        return watch != null && watch.repairsLeft > 0 ? 2 : 0;
-    }
-
     /** Forgets the lanes of all other slots, whose last messages another owner may replace. */
     void keep(int slots) {
         for (Iterator<Map.Entry<Long, Watch>> all = lanes.entrySet().iterator(); all.hasNext(); ) {

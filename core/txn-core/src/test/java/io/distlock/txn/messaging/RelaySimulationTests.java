@@ -29,14 +29,6 @@ class RelaySimulationTests {
                 .run(simulation -> new RelayScenario(simulation, Bug.NONE).playBehindSnapshot());
     }
 
-    @Test
-    void lateRequestIsRepairedIfItsRetrySucceedsDuringAHandover() {
-        Seeds seeds = Seeds.first(1).sometimes(RelayScenario.SOMETIMES_BEHIND_SNAPSHOT);
-
-        seeds.replay(2502, simulation -> new RelayScenario(simulation, Bug.NONE).play());
-        seeds.replay(310, simulation -> new RelayScenario(simulation, Bug.NONE).playBehindSnapshot());
-    }
-
     @ParameterizedTest
     @CsvSource({
         "NEXT_INSTANCE_STARTS_BEFORE_THE_PREVIOUS_HAS_STOPPED, ends with",

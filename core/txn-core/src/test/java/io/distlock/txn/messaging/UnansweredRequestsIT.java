@@ -21,9 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnansweredRequestsIT extends RelayFixture {
 
     private static final Duration WITHOUT_DATABASE = Duration.ofSeconds(7);
-    private static final Duration STEP = Duration.ofMillis(10);
 
-    private final MessageTable table = new MessageTable("messages", transactions, TestTimeout.LIMIT);
     private long virtualNanos;
 
     @Test
@@ -71,101 +69,6 @@ class UnansweredRequestsIT extends RelayFixture {
         assertThat(published).containsSubsequence("a3", "a1", "a2").endsWith("a3");
     }
 
-    @Test
-    void nextOwnerRepairsALateRequestWhoseRetrySucceededDuringTheHandover() throws Exception {
-        PipeliningSender kafka = new PipeliningSender();
-        Relay owner = new Relay(kafka);
-        timeOut(owner, kafka, "b1", "b2");
-
-        startRetry(owner, kafka);
-        Relay next = handOverInFlight(owner, kafka);
-        published.add("b1"); // the request that timed out
-        forgetLostMembers();
-        runMinutes(1, owner, next);
-
-        assertThat(published).containsExactly("b1", "b1", "b2", "b1", "b2");
-        assertThat(count("distlock_txn_message")).isZero();
-    }
-
-    @Test
-    void nextOwnerRepeatsOnlyTheLastTwoMessagesOfThatRetry() throws Exception {
-        PipeliningSender kafka = new PipeliningSender();
-        Relay owner = new Relay(kafka);
-        timeOut(owner, kafka, "b1", "b2", "b3", "b4");
-
-        startRetry(owner, kafka);
-        kafka.acknowledge();
-        run(1, STEP, owner);
-        Relay next = handOverInFlight(owner, kafka);
-        published.add("b1"); // the request that timed out
-        forgetLostMembers();
-        runMinutes(1, owner, next);
-
-        assertThat(published).containsExactly("b1", "b2", "b3", "b4", "b3", "b4", "b1", "b4");
-    }
-
-    @Test
-    void handoverRepeatsNothingIfEveryRequestWasAnswered() throws Exception {
-        PipeliningSender kafka = new PipeliningSender();
-        Relay owner = new Relay(kafka);
-        awaitRenewal(owner);
-        run(30, STEP, owner);
-        kafka.holds = true;
-        owner.store("b1", "b2");
-        run(1, STEP, owner);
-
-        Relay next = handOverInFlight(owner, kafka);
-        next.commit("b3"); // the former owner's sender would hold it
-
-        assertThat(published).containsExactly("b1", "b2", "b3");
-    }
-
-    /** Another key is delivered first, so that the destination does not count as unreachable. */
-    private void timeOut(Relay relay, PipeliningSender kafka, String... values) throws Exception {
-        relay.commit("z");
-        published.clear();
-        kafka.holds = true;
-        relay.commit(values);
-        kafka.open.forEach(result -> result.completeExceptionally(new TimeoutException()));
-        kafka.open.clear();
-        kafka.inNetwork.clear();
-        run(400, STEP, relay);
-    }
-
-    /** Starts it shortly before a renewal, because a slow delivery would keep its slot. */
-    private void startRetry(Relay relay, PipeliningSender kafka) throws Exception {
-        awaitRenewal(relay);
-        run(30, STEP, relay);
-        ageRows();
-        run(55, STEP, relay);
-        assertThat(kafka.inNetwork).containsExactly("b1");
-    }
-
-    /** Returns a new instance, which takes the slot of key b. The open requests are acknowledged once that handover has begun. */
-    private Relay handOverInFlight(Relay owner, PipeliningSender kafka) throws Exception {
-        Relay next = new Relay(new PipeliningSender());
-        run(1, STEP, next);
-        awaitRenewal(owner);
-        kafka.acknowledge();
-        run(200, STEP, owner, next);
-        return next;
-    }
-
-    private void awaitRenewal(Relay relay) throws Exception {
-        long revision = table.roster().revision();
-        for (int step = 0; step < 200 && table.roster().revision() == revision; step++) {
-            run(1, STEP, relay);
-        }
-        assertThat(table.roster().revision()).isGreaterThan(revision);
-    }
-
-    /** The roster does this after five minutes on the database's clock. */
-    private void forgetLostMembers() throws Exception {
-        MessageStore.StoredRoster stored = table.roster();
-        String live = new Roster(Roster.parse(stored.text()).live()).text();
-        assertThat(table.replaceRoster(stored.revision(), live)).isTrue();
-    }
-
     /** A backoff is stored by the database's clock, so it is ended once per virtual minute. */
     private void runMinutes(int minutes, Relay... relays) {
         for (int minute = 0; minute < minutes; minute++) {
@@ -200,11 +103,6 @@ class UnansweredRequestsIT extends RelayFixture {
         }
 
         void commit(String... values) throws Exception {
-            store(values);
-            work();
-        }
-
-        void store(String... values) throws Exception {
             LocalMessages messages = participant.local(UnaryOperator.identity(), random);
             transactions
                     .inTransaction(connection -> {
@@ -215,6 +113,7 @@ class UnansweredRequestsIT extends RelayFixture {
                         return messages;
                     })
                     .committed();
+            work();
         }
 
         void retry() {
@@ -246,13 +145,6 @@ class UnansweredRequestsIT extends RelayFixture {
         final List<String> inNetwork = new ArrayList<>();
         final List<CompletableFuture<Void>> open = new ArrayList<>();
         boolean holds;
-
-        void acknowledge() {
-            published.addAll(inNetwork);
-            inNetwork.clear();
-            open.forEach(result -> result.complete(null));
-            open.clear();
-        }
 
         @Override
         public void send(StoredMessage message) {
