@@ -50,6 +50,9 @@ final class ActionRunner {
     /** Limits the pause between the requests for a witness, so that they reach many instances. */
     private static final int WITNESS_BACKOFF_MAX = 5;
 
+    /** An early rollback that is unanswered for longer may be lost, so the regular one is sent too. */
+    private static final Duration ADOPTION_LIMIT = Duration.ofMillis(200);
+
     private final EngineTransaction transaction;
     private final TransactionId id;
     private final CoordinatorProtocol protocol;
@@ -59,7 +62,7 @@ final class ActionRunner {
     private final BiFunction<ServiceStore, Decision, PausedCommands> paused;
     private final RetryPause pause;
     private final PhaseClock phases;
-    private final Map<BranchId, CompletionStage<Void>> earlyRollbacks = new ConcurrentHashMap<>();
+    private final Map<BranchId, EarlyRollback> earlyRollbacks = new ConcurrentHashMap<>();
     private volatile int recordSizeBytes;
 
     /** Null until the first attempt to record COMMIT. */
@@ -152,7 +155,7 @@ final class ActionRunner {
         } else if (action instanceof Action.Rollback rollback) {
             rollback(rollback.branch(), rollback.attempt());
         } else if (action instanceof Action.RollbackEarly early) {
-            earlyRollbacks.put(early.branch(), start(() -> setup.calls().obey(early.branch(), Decision.ABORT)));
+            rollbackEarly(early.branch());
         } else if (action instanceof Action.RollbackLater rollback) {
             setup.calls().rollbackLater(rollback.branch());
         } else if (action instanceof Action.Note note) {
@@ -371,10 +374,33 @@ final class ActionRunner {
         }
     }
 
+    private record EarlyRollback(CompletableFuture<Void> response, long sentNanos) {}
+
+    private void rollbackEarly(BranchId branch) {
+        CompletionStage<Void> response = start(() -> setup.calls().obey(branch, Decision.ABORT));
+        earlyRollbacks.put(
+                branch,
+                new EarlyRollback(
+                        response.toCompletableFuture(),
+                        setup.runtime().nanoTime().getAsLong()));
+    }
+
+    /** Returns the response to an early rollback, or the first that ends the branch if that one hangs. */
+    private CompletionStage<Void> adopt(BranchId branch, EarlyRollback early) {
+        CompletableFuture<Void> response = early.response();
+        if (response.isDone()
+                || setup.runtime().nanoTime().getAsLong() - early.sentNanos() < ADOPTION_LIMIT.toNanos()) {
+            return response;
+        }
+        CompletionStage<Void> regular = start(() -> setup.calls().rollback(branch));
+        return response.exceptionallyCompose(failure -> RemainingRollbacks.hasEnded(failure) ? response : regular)
+                .acceptEither(regular, done -> {});
+    }
+
     private CompletionStage<Void> sendRollback(BranchId branch, int attempt) {
-        CompletionStage<Void> early = earlyRollbacks.remove(branch);
+        EarlyRollback early = earlyRollbacks.remove(branch);
         if (early != null) {
-            return early;
+            return adopt(branch, early);
         }
         BranchCalls calls = setup.calls();
         if (transaction.isUnansweredCall(branch)) {

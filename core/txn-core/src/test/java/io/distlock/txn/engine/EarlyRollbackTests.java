@@ -84,10 +84,36 @@ class EarlyRollbackTests {
     }
 
     @Test
+    void rollbackThatHangsDuringThePauseDoesNotDelayTheCompletion() {
+        rig.onRollback = branch -> new CompletableFuture<>();
+        transaction.rollBackSqlEarly();
+        rig.runSeconds(1);
+        rig.onRollback = branch -> ServiceRig.acknowledged();
+
+        assertThat(rollBack()).isCompletedWithValueMatching(Outcome.RolledBack.class::isInstance);
+        assertThat(rig.rollbacks).containsExactly(sql, sql);
+    }
+
+    @Test
+    void slowHeuristicResponseIsReported() {
+        CompletableFuture<Void> response = new CompletableFuture<>();
+        rig.onRollback = branch -> response;
+        transaction.rollBackSqlEarly();
+        rig.runSeconds(1);
+        rig.onRollback = branch -> new CompletableFuture<>();
+
+        CompletionStage<Outcome> completion = rollBack();
+        response.completeExceptionally(new HeuristicException(HeuristicOutcome.COMMITTED, "by an operator"));
+
+        assertThat(completion).isCompletedWithValueMatching(Outcome.Mixed.class::isInstance);
+    }
+
+    @Test
     void heuristicResponseIsReported() {
         rig.onRollback = branch ->
                 CompletableFuture.failedFuture(new HeuristicException(HeuristicOutcome.COMMITTED, "by an operator"));
         transaction.rollBackSqlEarly();
+        rig.runSeconds(1);
         rig.onRollback = branch -> ServiceRig.acknowledged();
 
         assertThat(rollBack()).isCompletedWithValueMatching(Outcome.Mixed.class::isInstance);
