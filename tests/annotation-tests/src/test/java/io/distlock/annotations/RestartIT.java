@@ -689,6 +689,28 @@ class RestartIT {
     }
 
     @Test
+    void retryAfterAnEntityOfTheControllerMayUseAParticipantThatIsStillRollingBack() {
+        CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        lenient.bean(Faults.class).onRollback = cancelled::join;
+        Runnable use = () -> transactionOf(lenient).enlist("faults");
+        Runnable first = failingAfter(() -> {
+            Work.CALL.run(servers, lenient, id);
+            use.run();
+        });
+        openAccountIn(lenient);
+        try {
+            String result = servers.ledger().call(lenient, () -> {
+                lenient.bean(EntityManager.class).find(Account.class, id);
+                return lenient.bean(RetriedOrders.class).place(inTurn(first, use));
+            });
+
+            assertThat(result).isEqualTo("placed");
+        } finally {
+            cancelled.complete(true);
+        }
+    }
+
+    @Test
     void silentServiceAfterAnEntityOfTheControllerKeepsItsTransaction() {
         Outage outage = new Outage(() -> {});
         List<Transaction> transactions = new ArrayList<>();

@@ -278,9 +278,12 @@ final class RestartableTransaction implements JoinedResource {
         localEnded(LocalEnd.ROLLED_BACK);
     }
 
+    /** A retry after open-in-view's entities never commits, so a late cancel cannot undo any work that it keeps. */
     private void excludeUnfinished(Transaction old) {
         rollingBack = old;
-        if (old instanceof AdoptingTransaction earlier && thread.transaction() instanceof AdoptingTransaction next) {
+        if (!hadEntities
+                && old instanceof AdoptingTransaction earlier
+                && thread.transaction() instanceof AdoptingTransaction next) {
             next.exclude(
                     earlier.unfinishedParticipants(),
                     earlier.rollbackCause().orElse(new TimeoutException(INCOMPLETE_ROLLBACK)));
