@@ -4,7 +4,9 @@ import io.distlock.txn.remote.RemoteHeaders;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.stream.Stream;
 import org.apache.catalina.Globals;
+import org.apache.catalina.Pipeline;
 import org.apache.catalina.WebResourceRoot;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -20,10 +22,14 @@ final class TomcatForwards extends ValveBase {
         super(true); // otherwise, no request could be asynchronous
     }
 
-    /** Does nothing on other servers. */
+    /** Replaces the valve that a reloaded WAR has left, which would retain its class loader. Does nothing on other servers. */
     static void addTo(ServletContext servletContext) {
         if (servletContext.getAttribute(Globals.RESOURCES_ATTR) instanceof WebResourceRoot resources) {
-            resources.getContext().getPipeline().addValve(new TomcatForwards());
+            Pipeline pipeline = resources.getContext().getPipeline();
+            Stream.of(pipeline.getValves())
+                    .filter(valve -> valve.getClass().getName().equals(TomcatForwards.class.getName()))
+                    .forEach(pipeline::removeValve);
+            pipeline.addValve(new TomcatForwards());
         }
     }
 
