@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.DatabaseUrl;
+import io.distlock.devservers.ManualMigration;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
@@ -32,15 +33,15 @@ class FlywayRolloutIT {
     private static final Pattern REVOKE = Pattern.compile("`(REVOKE .*?)`");
 
     @Test
-    void ownerMigratesWhileTheApplicationCannotChangeTheHistory(@TempDir Path migrations) throws IOException {
+    void ownerMigratesWhileTheApplicationCannotChangeTheHistory(@TempDir Path home) throws Exception {
         try (PostgresServer server = PostgresServer.start(Map.of("max_prepared_transactions", "10"))) {
             String url = server.jdbcUrl("stock_db");
             JdbcTemplate owner = new JdbcTemplate(DatabaseUrl.dataSource(url + "?user=stock_owner&password=change-me"));
             snippets(ROLLOUT, SQL).get(0).lines().forEach(new JdbcTemplate(server.dataSource())::execute);
             owner.execute(snippets(ROLLOUT, SQL).get(1));
-            List<String> schema = snippets("reference/schema.md", SQL);
+            Path migrations = ManualMigration.create(ROLLOUT, TransactionCoordinator.class, home)
+                    .getParent();
             Files.writeString(migrations.resolve("V1__shop.sql"), "CREATE TABLE sale (n INT)");
-            Files.writeString(migrations.resolve("V2__distlock.sql"), schema.get(0) + schema.get(2));
             ApplicationContextRunner stock = service(url, migrations);
 
             stock.run(context -> commit(context, "INSERT INTO sale VALUES (1)"));
