@@ -168,15 +168,11 @@ final class DistributedLockInterceptor implements MethodInterceptor {
     }
 
     private @Nullable Object runHolding(LockedCall call, AnnotatedLock lock) throws Throwable {
-        boolean isInTransaction = afterTransaction.isActive();
-        boolean outlastsCall = isInTransaction && outlastsCall(call, lock);
+        boolean outlastsCall = afterTransaction.isActive() && outlastsCall(call, lock);
         LockContext before = LockContext.current();
         LockContext.Scope scope = lock.handle().bind();
         boolean deferred = false;
         try {
-            if (isInTransaction) {
-                annotatedLocks.bound(lock, before);
-            }
             deferred = outlastsCall && afterTransaction.register(lock, scope::close, lock::releaseAfterCompletions);
             lock.setRunning(true);
             return work(call, lock);

@@ -4,7 +4,6 @@ import io.distlock.lock.LockContext;
 import io.distlock.lock.interceptor.call.AnnotatedLock;
 import io.distlock.lock.interceptor.call.AnnotatedLocks;
 import io.distlock.lock.interceptor.call.OpenTransactions;
-import io.distlock.spring.DeferredCommit;
 import io.distlock.spring.IsolationGuard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
 
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-        transactions.beforeBegin(transaction, () -> annotatedLocks.in(LockContext.current()));
+        transactions.beforeBegin(transaction, annotatedLocks.in(LockContext.current()));
     }
 
     @Override
@@ -45,8 +44,7 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
     @Override
     public void beforeCommit(TransactionExecution transaction) {
         transactions.committing(transaction);
-        // A transaction already keeps the lock of a returned call, and the real commit covers all locks.
-        keepUntilCompletion(transaction, !DeferredCommit.isDeferred(transaction));
+        keepUntilCompletion(transaction);
     }
 
     @Override
@@ -56,7 +54,7 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
 
     @Override
     public void beforeRollback(TransactionExecution transaction) {
-        keepUntilCompletion(transaction, true);
+        keepUntilCompletion(transaction);
     }
 
     @Override
@@ -64,15 +62,13 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
         transactions.ended(transaction);
     }
 
-    private void keepUntilCompletion(TransactionExecution transaction, boolean keepsAll) {
+    private void keepUntilCompletion(TransactionExecution transaction) {
         if (transaction instanceof ReactiveTransaction) {
             return; // the synchronizations of the thread belong to another transaction
         }
-        LockContext context = LockContext.current();
-        List<AnnotatedLock> locks = keepsAll ? annotatedLocks.in(context) : annotatedLocks.unreturnedIn(context);
+        List<AnnotatedLock> locks = annotatedLocks.in(LockContext.current());
         if (!locks.isEmpty() && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(
-                    new Completion(locks, transaction.isReadOnly(), keepsAll));
+            TransactionSynchronizationManager.registerSynchronization(new Completion(locks, transaction.isReadOnly()));
             locks.forEach(AnnotatedLock::completionPending);
         }
     }
@@ -82,17 +78,10 @@ public final class LockKeepingTransactionListener implements TransactionExecutio
 
         private final List<AnnotatedLock> locks;
         private final boolean isReadOnly;
-        private final boolean keepsAll;
 
-        Completion(List<AnnotatedLock> locks, boolean isReadOnly, boolean keepsAll) {
+        Completion(List<AnnotatedLock> locks, boolean isReadOnly) {
             this.locks = locks;
             this.isReadOnly = isReadOnly;
-            this.keepsAll = keepsAll;
-        }
-
-        @Override
-        public boolean keepsAllLocks() {
-            return keepsAll;
         }
 
         @Override

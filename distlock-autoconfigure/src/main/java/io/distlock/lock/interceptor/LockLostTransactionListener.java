@@ -19,8 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Refuses the commit of a transaction whose thread holds a lock that was lost, unless the annotation says NOTIFY. The exception
  * makes Spring's transaction managers roll back. A lease that ends between this check and the commit itself is not told to the
  * caller, who would repeat what is committed: what must not be overwritten needs the fencing token too. From this check until the
- * outcome, the maximum hold time is suspended, except for savepoints and joined transactions, which are checked again. A
- * {@linkplain DeferredCommit deferred commit} leaves the locks of returned calls to that later check. Thread-safe.
+ * outcome, the maximum hold time is suspended, except for savepoints and joined transactions, which are checked again. Thread-safe.
  */
 public final class LockLostTransactionListener implements TransactionExecutionListener {
 
@@ -46,7 +45,7 @@ public final class LockLostTransactionListener implements TransactionExecutionLi
     public void beforeCommit(TransactionExecution transaction) {
         if (isUnderLock()) {
             LateWrites.flush(transaction);
-            List<AnnotatedLock> locks = locksOfCommit(transaction);
+            List<AnnotatedLock> locks = annotatedLocks.in(LockContext.current());
             if (transaction instanceof DefaultTransactionStatus status
                     && status.isNewTransaction()
                     && !DeferredCommit.isDeferred(status)) {
@@ -63,22 +62,15 @@ public final class LockLostTransactionListener implements TransactionExecutionLi
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable commitFailure) {
         afterRollback(transaction, commitFailure);
         if (commitFailure == null) {
-            locksOfCommit(transaction).forEach(AnnotatedLock::committed);
+            annotatedLocks.in(LockContext.current()).forEach(AnnotatedLock::committed);
         }
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
         if (transaction instanceof DefaultTransactionStatus status && !status.isNewSynchronization()) {
-            new PendingCommit(status, locksOfCommit(status)).end();
+            new PendingCommit(status, annotatedLocks.in(LockContext.current())).end();
         }
-    }
-
-    private List<AnnotatedLock> locksOfCommit(TransactionExecution transaction) {
-        LockContext context = LockContext.current();
-        return DeferredCommit.isDeferred(transaction)
-                ? annotatedLocks.unreturnedIn(context)
-                : annotatedLocks.in(context);
     }
 
     private boolean isUnderLock() {

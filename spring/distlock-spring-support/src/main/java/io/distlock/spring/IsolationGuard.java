@@ -13,9 +13,4 @@ public interface IsolationGuard {
 
     /** Called on the thread that is about to run the after-callbacks, if the work has already left its own. */
     default void enterThread() {}
-
-    /** Whether it keeps all locks of the transaction, and so completes after the other guards. */
-    default boolean keepsAllLocks() {
-        return false;
-    }
 }

@@ -226,39 +226,6 @@ class MaxHoldTimeTests {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void lostLockOfAReturnedCallFailsTheVote(boolean isInLocalTransaction) {
-        service(JOINED).run(context -> {
-            ServiceBranches branches = context.getBean(ServiceBranches.class);
-            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
-            TransactionTemplate local = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-
-            assertThatThrownBy(
-                    () -> context.getBean(TransactionCoordinator.class).execute(ORDER, () -> {
-                        OutgoingBranch call = branches.open("shop", false).orElseThrow();
-                        ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
-                                        () -> branches.handle(List.of(call.context()), () -> {
-                                            var unused = isInLocalTransaction
-                                                    ? local.execute(status -> sell(context))
-                                                    : sell(context);
-                                            locks.advance(MAX);
-                                            local.executeWithoutResult(
-                                                    status -> jdbc.update("INSERT INTO stock VALUES (2)"));
-                                            return true;
-                                        }))
-                                .join();
-                        call.responded(
-                                handled.failure().isEmpty(),
-                                handled.vote().stream().toList());
-                        return true;
-                    }));
-
-            assertThat(lost).hasSize(1);
-            assertThat(jdbc.queryForList("SELECT n FROM stock")).isEmpty();
-        });
-    }
-
     private ApplicationContextRunner service(String mode) {
         return mode.equals(LOCAL)
                 ? runner

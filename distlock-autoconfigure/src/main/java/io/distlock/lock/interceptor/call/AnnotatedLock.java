@@ -1,6 +1,5 @@
 package io.distlock.lock.interceptor.call;
 
-import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockLostException;
 import io.distlock.lock.LockManager;
@@ -25,12 +24,6 @@ public final class AnnotatedLock {
     /** @param extendsOuter whether a reentered lock must last as long as this one */
     record Call(LockManager manager, LockOperation operation, boolean extendsOuter) {}
 
-    /**
-     * @param context the context that the call has bound, compared by identity
-     * @param outer an earlier context that lacks only this lock and those of returned calls
-     */
-    record Binding(AnnotatedLock lock, LockContext context, LockContext outer) {}
-
     private final Call call;
     private final LockHandle handle;
     private final AnnotatedLocks annotatedLocks;
@@ -45,9 +38,7 @@ public final class AnnotatedLock {
     private final LockUsers users = new LockUsers();
     private final PendingCompletions completions = new PendingCompletions();
 
-    private volatile @Nullable Binding binding;
     private volatile boolean isRunning;
-    private volatile boolean hasReturned;
     private volatile boolean hasCommitted;
     private volatile boolean hasWritten;
     private volatile boolean hasFailed;
@@ -165,21 +156,6 @@ public final class AnnotatedLock {
 
     public void setRunning(boolean isRunning) {
         this.isRunning = isRunning;
-        this.hasReturned = !isRunning;
-    }
-
-    /** Whether a blocking call has returned, so that only a transaction or a reentrant call keeps its lock. */
-    boolean hasReturned() {
-        return hasReturned;
-    }
-
-    void setBinding(Binding binding) {
-        this.binding = binding;
-    }
-
-    @Nullable
-    Binding binding() {
-        return binding;
     }
 
     boolean isRunning() {

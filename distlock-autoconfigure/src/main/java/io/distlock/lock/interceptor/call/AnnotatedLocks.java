@@ -6,10 +6,8 @@ import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.engine.HoldLimit;
-import io.distlock.lock.interceptor.call.AnnotatedLock.Binding;
 import io.distlock.lock.interceptor.operation.DistributedLockConfigurationException;
 import io.distlock.lock.interceptor.operation.LockOperation;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -104,40 +102,6 @@ public final class AnnotatedLocks {
                         .map(byHandle::get)
                         .filter(lock -> lock != null && !lock.isReleased())
                         .toList();
-    }
-
-    /**
-     * Records that a blocking call in a transaction has just added its lock to that context, so that {@link #unreturnedIn} can skip the
-     * locks that the transaction keeps.
-     */
-    public void bound(AnnotatedLock lock, LockContext before) {
-        LockContext outer = before;
-        for (Binding last = bindingOf(outer); last != null && last.lock().hasReturned(); last = bindingOf(outer)) {
-            outer = last.outer();
-        }
-        lock.setBinding(new Binding(lock, LockContext.current(), outer));
-    }
-
-    /** As {@link #in}, without the locks of calls that have returned. Their number does not add to the cost, if they were bound in order. */
-    public List<AnnotatedLock> unreturnedIn(LockContext context) {
-        List<AnnotatedLock> locks = new ArrayList<>();
-        LockContext rest = context;
-        for (Binding last = bindingOf(rest); last != null; last = bindingOf(rest)) {
-            locks.add(last.lock());
-            rest = last.outer();
-        }
-        locks.addAll(in(rest));
-        locks.removeIf(lock -> lock.hasReturned() || lock.isReleased());
-        return locks;
-    }
-
-    /** Null unless the context is exactly the one that a recorded call has bound. */
-    private @Nullable Binding bindingOf(LockContext context) {
-        return context.innermost()
-                .map(byHandle::get)
-                .map(AnnotatedLock::binding)
-                .filter(binding -> binding.context() == context)
-                .orElse(null);
     }
 
     /** Whether there is one, which is mostly the innermost. */

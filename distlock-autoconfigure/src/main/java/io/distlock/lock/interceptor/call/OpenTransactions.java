@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +44,9 @@ public final class OpenTransactions {
     private volatile long count; // written under this
 
     /** Records a transaction that is about to begin with these locks on its thread, unless no call can be concerned. */
-    public void beforeBegin(TransactionExecution transaction, Supplier<List<AnnotatedLock>> locksOfThread) {
+    public void beforeBegin(TransactionExecution transaction, List<AnnotatedLock> locks) {
         boolean reactive = transaction instanceof ReactiveTransaction;
-        if (asynchronousCalls.get() > 0 || (reactive && !locksOfThread.get().isEmpty())) {
-            List<AnnotatedLock> locks = locksOfThread.get();
+        if (asynchronousCalls.get() > 0 || (reactive && !locks.isEmpty())) {
             synchronized (this) {
                 long number = count + 1;
                 count = number;

@@ -104,15 +104,11 @@ public final class SessionCacheCheck implements WorkObserver {
     /** Another lock of the caller may protect what is cached. In that case, only data that the key identifies is relevant. */
     private static Predicate<String> relevantData(LockedCall call) {
         int ownHandles = call.operation().optimistic().isPresent() ? 0 : 1;
-        LockContext context = LockContext.current();
-        boolean holdsOthers = context.innermost()
-                .filter(last -> ownHandles == 0 || context.without(last) != LockContext.empty())
-                .isPresent();
-        if (!holdsOthers) {
+        if (LockContext.current().handles().size() <= ownHandles) {
             return identifiers -> true;
         }
         List<String> keys = call.request().keys().stream()
-                .filter(key -> context.handles(key).size() <= ownHandles)
+                .filter(key -> LockContext.current().handles(key).size() <= ownHandles)
                 .map(SessionCacheCheck::betweenColons)
                 .toList();
         return identifiers -> keys.stream().anyMatch((":" + identifiers + ":")::contains);

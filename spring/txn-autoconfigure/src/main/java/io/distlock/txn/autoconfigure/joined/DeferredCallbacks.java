@@ -79,11 +79,10 @@ final class DeferredCallbacks {
             TransactionSynchronizationUtils.invokeAfterCompletion(
                     new ArrayList<>(waiting), TransactionSynchronization.STATUS_ROLLED_BACK);
         } else if (!waiting.isEmpty()) {
-            Synchronizations.replace(Stream.concat(
-                            TransactionSynchronizationManager.getSynchronizations().stream(), waiting.stream())
-                    .sorted(Comparator.<TransactionSynchronization, Boolean>comparing(IsolationGuard.class::isInstance)
-                            .thenComparing(one -> one instanceof IsolationGuard guard && guard.keepsAllLocks()))
-                    .toList());
+            Synchronizations.replace(
+                    Stream.concat(TransactionSynchronizationManager.getSynchronizations().stream(), waiting.stream())
+                            .sorted(Comparator.comparing(IsolationGuard.class::isInstance))
+                            .toList());
         }
     }
 
