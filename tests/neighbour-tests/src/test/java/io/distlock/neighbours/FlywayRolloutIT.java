@@ -41,10 +41,10 @@ class FlywayRolloutIT {
             owner.execute(snippets(ROLLOUT, SQL).get(1));
             Path migrations = ManualMigration.create(ROLLOUT, TransactionCoordinator.class, home)
                     .getParent();
-            Files.writeString(migrations.resolve("V1__shop.sql"), "CREATE TABLE sale (n INT)");
+            Files.writeString(migrations.resolve("V1__shop.sql"), "CREATE TABLE sale (n SERIAL)");
             ApplicationContextRunner stock = service(url, migrations);
 
-            stock.run(context -> commit(context, "INSERT INTO sale VALUES (1)"));
+            stock.run(context -> commit(context, "INSERT INTO sale VALUES (DEFAULT)"));
             owner.execute(snippets(ROLLOUT, REVOKE).get(0));
             Files.writeString(migrations.resolve("V3__refund.sql"), "CREATE TABLE refund (n INT)");
 
