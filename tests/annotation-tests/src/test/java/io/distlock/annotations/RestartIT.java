@@ -510,23 +510,28 @@ class RestartIT {
         assertThat(servers.problems()).isEmpty();
     }
 
+    @Test
+    void retryAfterAnEntityOfTheControllerGetsTheRowOfItsEarlierAttempts() {
+        openAccountIn(servers.ledger());
+        Runnable call = () -> shop.call(servers.ledger(), () -> depositIn(servers.ledger()));
+
+        String result = afterLoading(() -> orders.place(inTurn(failingAfter(call), failingAfter(call), call)));
+
+        assertThat(result).contains(TransactionProblem.LOST_WRITE.tag(), "spring.jpa.open-in-view=false");
+        assertThat(servers.problems()).doesNotContain(TransactionProblem.LOCK_WAIT_TIMEOUT.id());
+    }
+
+    /** Only one transaction can undo the steps of both attempts in reverse order. */
     @ParameterizedTest
     @EnumSource(names = {"CALL", "STEP"})
-    void retryAfterAnEntityOfTheControllerFindsTheEarlierAttemptsRolledBack(Work work) {
-        List<Transaction> transactions = new ArrayList<>();
-        List<Boolean> completed = new ArrayList<>();
-        Runnable body = () -> {
-            transactions.forEach(earlier ->
-                    completed.add(earlier.completion().toCompletableFuture().isDone()));
-            transactions.add(transactionOf(shop));
-            work.run(servers, shop, id);
-        };
-
-        String result = afterLoading(() -> orders.place(inTurn(failingAfter(body), failingAfter(body), body)));
-
-        assertThat(completed).containsExactly(true, true, true);
-        assertThat(result).contains(TransactionProblem.LOST_WRITE.tag(), "spring.jpa.open-in-view=false");
-        assertThat(work.stored(servers, shop, id)).isZero();
+    void retryAfterAnEntityOfTheControllerKeepsItsTransaction(Work work) {
+        assertOneTransaction(note -> {
+            Runnable body = () -> {
+                note.run();
+                work.run(servers, shop, id);
+            };
+            return orders.place(inTurn(failingAfter(body), body));
+        });
     }
 
     @ParameterizedTest

@@ -385,7 +385,7 @@ final class ActionRunner {
                         setup.runtime().nanoTime().getAsLong()));
     }
 
-    /** Returns the response to an early rollback, or the first that ends the branch if that one hangs. */
+    /** Returns the response to an early rollback. If that hangs, returns the regular one's, unless the early one ends the branch first. */
     private CompletionStage<Void> adopt(BranchId branch, EarlyRollback early) {
         CompletableFuture<Void> response = early.response();
         if (response.isDone()

@@ -238,16 +238,12 @@ final class RestartableTransaction implements JoinedResource {
         return transaction instanceof AdoptingTransaction adopting && adopting.hasSilentBranch();
     }
 
-    /**
-     * A retry that cannot commit is restarted only so that it does not wait for the rows of an earlier attempt, and not if it would wait for
-     * a silent service instead.
-     */
     private boolean mayRestart() {
         return obstacle == null
+                && !hadEntities
                 && rollingBack == null
                 && restartFailure == null
-                && !TestTransactions.isActive()
-                && (!hadEntities || (!preparedParticipants().isEmpty() && !hasSilentBranch(thread.transaction())));
+                && !TestTransactions.isActive();
     }
 
     private void restart() {
@@ -259,11 +255,10 @@ final class RestartableTransaction implements JoinedResource {
         try {
             boolean isComplete = rollBack(old.transaction());
             adopt(boundary.begin().get());
-            if (!isComplete) {
-                excludeUnfinished(old.transaction());
-            } else if (!hadEntities) {
+            if (isComplete) {
                 return;
             }
+            excludeUnfinished(old.transaction());
         } catch (RuntimeException e) {
             restartFailure = e;
             // Without a transaction on the thread, the work of a fallback would commit by itself.
@@ -278,12 +273,9 @@ final class RestartableTransaction implements JoinedResource {
         localEnded(LocalEnd.ROLLED_BACK);
     }
 
-    /** A retry after open-in-view's entities never commits, so a late cancel cannot undo any work that it keeps. */
     private void excludeUnfinished(Transaction old) {
         rollingBack = old;
-        if (!hadEntities
-                && old instanceof AdoptingTransaction earlier
-                && thread.transaction() instanceof AdoptingTransaction next) {
+        if (old instanceof AdoptingTransaction earlier && thread.transaction() instanceof AdoptingTransaction next) {
             next.exclude(
                     earlier.unfinishedParticipants(),
                     earlier.rollbackCause().orElse(new TimeoutException(INCOMPLETE_ROLLBACK)));
