@@ -204,6 +204,7 @@
                 <param>io.distlock.txn.engine.CoordinatorProtocol*Tests*</param>
                 <param>io.distlock.txn.engine.ConfirmationsTests*</param>
                 <param>io.distlock.txn.engine.PausedCommitsTests*</param>
+                <param>io.distlock.txn.engine.SilentBranchTests*</param>
                 <param>io.distlock.txn.remote.CommitCommandTests*</param>
                 <param>io.distlock.txn.recovery.DecisionRecoveryTests*</param>
                 <param>io.distlock.txn.recovery.OwnerRecoveryTests*</param>
