@@ -33,7 +33,7 @@ class LocksInProductionIT {
                             "distlock.fencing.jdbc.enabled=true",
                             "distlock.txn.enabled=false",
                             "spring.datasource.url=" + server.jdbcUrl("shop"),
-                            "spring.datasource.username=postgres",
+                            "spring.datasource.username=" + (DatabaseServer.isPostgres() ? "postgres" : ""),
                             "spring.flyway.enabled=true",
                             "spring.flyway.locations=filesystem:" + migration.getParent())
                     .run(context -> {

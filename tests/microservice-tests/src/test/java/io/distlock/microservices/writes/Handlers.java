@@ -69,6 +69,12 @@ class Handlers {
         return "OUT_OF_STOCK";
     }
 
+    /** On MySQL, the branch keeps the gap lock of an undone insert, so a later try must use another table. */
+    @PostMapping("/undone-item/{id}")
+    public void undoneItem() {
+        undo("INSERT INTO item (id) VALUES (?)", 1);
+    }
+
     @PostMapping("/undone/{id}")
     public String undone(@PathVariable String id) {
         undo(INSERT, id);

@@ -135,7 +135,7 @@ class RejectedLossesIT {
     @Test
     void laterCallDoesNotClearUndoneWork() {
         placeWithUndoneWork(() -> {
-            call("stock", "undone");
+            call("stock", "undone-item");
             call("stock", "try");
         });
 
