@@ -155,6 +155,34 @@ class SessionRenewalIT {
         }
     }
 
+    @Test
+    void branchThatARollbackCouldNotSearchForIsFoundAfterTheLifetime() throws Exception {
+        RenewableSource source = new RenewableSource() {
+            @Override
+            public Session open() throws Exception {
+                return XaSource.of(DatabaseUrl.xaDataSource(url)).open();
+            }
+
+            @Override
+            public Duration lifetime() {
+                return Duration.ofSeconds(10); // below the idle timeout
+            }
+        };
+        try (XaParticipant voter = new XaParticipant("stock", source, XaOptions.defaults(), nanos::get)) {
+            voter.rollback(new BranchId(PreparedCall.CALL.transaction(), "9.1", "stock")); // uses up the search
+            BranchId branch = prepareOnNextServer(voter);
+
+            voter.rollback(branch);
+            assertThat(next.preparedTransactions()).isOne();
+
+            nanos.addAndGet(source.lifetime().toNanos());
+            assertThat(voter.inDoubt(10)).hasSize(1);
+            voter.rollback(branch);
+
+            assertThat(next.preparedTransactions()).isZero();
+        }
+    }
+
     private static void miss(XaParticipant participant) throws Exception {
         assertThat(participant.below(PreparedCall.CALL.transaction(), "9").branches())
                 .isEmpty();
