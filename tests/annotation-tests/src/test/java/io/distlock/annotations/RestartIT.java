@@ -1,9 +1,10 @@
 package io.distlock.annotations;
 
+import static io.distlock.annotations.Attempts.failingAfter;
+import static io.distlock.annotations.Attempts.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.CallProblem;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.HeuristicCompletionException;
@@ -157,7 +156,7 @@ class RestartIT {
             assertThat(transactions)
                     .allMatch(earlier ->
                             earlier.completion().toCompletableFuture().isDone());
-            transactions.add(transactionOf(shop));
+            transactions.add(shop.transaction());
             afterCompletion(outcomes::add);
         };
 
@@ -229,7 +228,7 @@ class RestartIT {
 
     @Test
     void rollbackMarkBetweenAttemptsPreventsTheRestart() {
-        Runnable doom = () -> transactionOf(shop).setRollbackOnly(new IllegalStateException("vetoed"));
+        Runnable doom = () -> shop.transaction().setRollbackOnly(new IllegalStateException("vetoed"));
 
         assertLost(
                 () -> orders.withAdvice(insertFailingOnce(), inTurn(() -> {}, RestartIT::requestRollback)),
@@ -316,7 +315,7 @@ class RestartIT {
     void fallbackDoesNotWaitForTheRollbackOfARefusedCall(boolean isOptional) {
         List<Transaction> transactions = new ArrayList<>();
         Runnable call = () -> {
-            transactions.add(transactionOf(shop));
+            transactions.add(shop.transaction());
             callStoppedService();
         };
 
@@ -512,8 +511,8 @@ class RestartIT {
 
     @Test
     void retryAfterAnEntityOfTheControllerGetsTheRowOfItsEarlierAttempts() {
-        openAccountIn(servers.ledger());
-        Runnable call = () -> shop.call(servers.ledger(), () -> depositIn(servers.ledger()));
+        servers.ledger().openAccount(id);
+        Runnable call = () -> shop.call(servers.ledger(), () -> servers.ledger().deposit(id));
 
         String result = afterLoading(() -> orders.place(inTurn(failingAfter(call), failingAfter(call), call)));
 
@@ -626,7 +625,7 @@ class RestartIT {
         faults.onRollback = () -> {
             throw new HeuristicException(HeuristicOutcome.COMMITTED, "shipped");
         };
-        Runnable body = inTurn(failingAfter(() -> transactionOf(shop).enlist("faults")), this::insert);
+        Runnable body = inTurn(failingAfter(() -> shop.transaction().enlist("faults")), this::insert);
 
         assertThatThrownBy(() -> orders.withFallback(body, () -> {})).isInstanceOf(HeuristicCompletionException.class);
         assertThat(shop.rows(id)).isZero();
@@ -637,7 +636,7 @@ class RestartIT {
         RetriedOrders own = lenient.bean(RetriedOrders.class);
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         lenient.bean(Faults.class).onRollback = cancelled::join;
-        Runnable first = failingAfter(() -> transactionOf(lenient).enlist("faults"));
+        Runnable first = failingAfter(() -> lenient.transaction().enlist("faults"));
         Runnable read = () -> lenient.rows(id);
         try {
             assertThat(own.place(inTurn(first, read))).isEqualTo("placed");
@@ -697,12 +696,12 @@ class RestartIT {
     void retryAfterAnEntityOfTheControllerMayUseAParticipantThatIsStillRollingBack() {
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
         lenient.bean(Faults.class).onRollback = cancelled::join;
-        Runnable use = () -> transactionOf(lenient).enlist("faults");
+        Runnable use = () -> lenient.transaction().enlist("faults");
         Runnable first = failingAfter(() -> {
             Work.CALL.run(servers, lenient, id);
             use.run();
         });
-        openAccountIn(lenient);
+        lenient.openAccount(id);
         try {
             String result = servers.ledger().call(lenient, () -> {
                 lenient.bean(EntityManager.class).find(Account.class, id);
@@ -721,11 +720,11 @@ class RestartIT {
         List<Transaction> transactions = new ArrayList<>();
         Runnable first = () -> {
             Work.CALL.run(servers, shop, id);
-            transactions.add(transactionOf(shop));
+            transactions.add(shop.transaction());
             outage.refuse();
         };
 
-        afterLoading(() -> orders.place(inTurn(first, () -> transactions.add(transactionOf(shop)))));
+        afterLoading(() -> orders.place(inTurn(first, () -> transactions.add(shop.transaction()))));
         outage.end();
 
         assertThat(transactions).hasSize(2).containsOnly(transactions.get(0));
@@ -776,115 +775,6 @@ class RestartIT {
                 () -> orders.place(inTurn(outage::refuse, second, this::insert)), "has committed one earlier attempt");
     }
 
-    @Test
-    void pauseBeforeARetryFreesTheRowsOfCalledServices() {
-        openAccountIn(servers.ledger());
-        Runnable call = () -> shop.call(servers.ledger(), () -> depositIn(servers.ledger()));
-
-        orders.withAdvice(inTurn(failingAfter(call), call), inTurn(() -> {}, () -> awaitUnlocked(servers.ledger())));
-
-        assertThat(servers.ledger().jdbc().queryForList("SELECT balance FROM account WHERE id = ?", Integer.class, id))
-                .containsExactly(1);
-        assertThat(servers.problems()).isEmpty();
-    }
-
-    @Test
-    void springRetryOnTheClassFreesTheRowsOfIndirectlyCalledServicesToo() {
-        openAccountIn(servers.ledger());
-        openAccountIn(lenient);
-        Runnable call = () -> shop.call(
-                servers.ledger(),
-                () -> depositIn(servers.ledger()) + servers.ledger().call(lenient, () -> depositIn(lenient)));
-
-        assertThat(shop.bean(RetriedOrders.Recovering.class).place(failingAfter(call), () -> {
-                    awaitUnlocked(servers.ledger());
-                    awaitUnlocked(lenient);
-                }))
-                .isEqualTo("fallback");
-    }
-
-    @Test
-    void pauseFreesTheRowsOfAServiceWithJpa() {
-        openAccountIn(servers.ledger());
-        Runnable call = () -> shop.call(servers.ledger(), () -> servers.ledger()
-                .bean(TransactionTemplate.class)
-                .execute(status ->
-                        "was " + servers.ledger().bean(EntityManager.class).find(Account.class, id).balance++));
-
-        assertThat(orders.withFallback(failingAfter(call), () -> awaitUnlocked(servers.ledger())))
-                .isEqualTo("fallback");
-    }
-
-    @Test
-    void fallbackCanStillCallAServiceWhoseRowsAreFree() {
-        openAccountIn(servers.ledger());
-        Runnable call = () -> shop.call(servers.ledger(), () -> depositIn(servers.ledger()));
-
-        assertThat(orders.withFallback(failingAfter(call), () -> {
-                    awaitUnlocked(servers.ledger());
-                    call.run();
-                    Work.STEP.run(servers, shop, id);
-                }))
-                .isEqualTo("fallback");
-
-        assertThat(Work.STEP.stored(servers, shop, id)).isZero();
-        assertThat(servers.problems()).containsExactly(TransactionProblem.WRITE_AFTER_ROLLBACK.id());
-    }
-
-    /** The rollback of a later call shows that those of the attempt have been sent. */
-    @ParameterizedTest
-    @EnumSource(names = {"STEP", "MESSAGE"})
-    void sqlBesideOtherWorkStaysPreparedForTheFallback(Work work) {
-        openAccountIn(servers.ledger());
-        openAccountIn(lenient);
-        Runnable calls = () -> {
-            shop.call(servers.ledger(), () -> {
-                work.run(servers, servers.ledger(), id);
-                return depositIn(servers.ledger());
-            });
-            shop.call(lenient, () -> depositIn(lenient));
-        };
-
-        assertThat(orders.withFallback(failingAfter(calls), () -> {
-                    awaitUnlocked(lenient);
-                    assertThat(isLocked(servers.ledger())).isTrue();
-                }))
-                .isEqualTo("fallback");
-    }
-
-    @Test
-    void methodWithoutARetryKeepsItsCallsPreparedForTheFallback() {
-        openAccountIn(servers.ledger());
-        Runnable call = () -> shop.call(servers.ledger(), () -> depositIn(servers.ledger()));
-        Runnable fallback = () -> {
-            shop.call(servers.ledger(), () -> "available");
-            assertThat(isLocked(servers.ledger())).isTrue();
-        };
-
-        assertThat(orders.failLater(failingAfter(call), fallback).join()).isEqualTo("fallback");
-    }
-
-    private void openAccountIn(Service service) {
-        service.jdbc().update("INSERT INTO account VALUES (?, 0, 0)", id);
-    }
-
-    private String depositIn(Service service) {
-        return "rows: " + service.jdbc().update("UPDATE account SET balance = balance + 1 WHERE id = ?", id);
-    }
-
-    /** The transaction must still be running, because its timeout would also free the row. */
-    private void awaitUnlocked(Service service) {
-        await().atMost(TestTimeout.LIMIT).until(() -> !isLocked(service));
-        assertThat(transactionOf(shop).remaining()).isPositive();
-    }
-
-    /** Checks on a thread without a transaction. */
-    private boolean isLocked(Service service) {
-        Runnable lock = () -> service.jdbc().queryForList("SELECT id FROM account WHERE id = ? FOR UPDATE NOWAIT", id);
-        return CompletableFuture.supplyAsync(() -> catchThrowable(lock::run) instanceof DataAccessException)
-                .join();
-    }
-
     private void assertLost(ThrowingCallable call, String reason) {
         assertThatThrownBy(call)
                 .isInstanceOf(UnexpectedRollbackException.class)
@@ -923,7 +813,7 @@ class RestartIT {
     private void assertOneTransaction(Function<Runnable, String> method) {
         List<Transaction> transactions = new ArrayList<>();
 
-        String result = afterLoading(() -> method.apply(() -> transactions.add(transactionOf(shop))));
+        String result = afterLoading(() -> method.apply(() -> transactions.add(shop.transaction())));
 
         assertThat(transactions).hasSize(2).containsOnly(transactions.get(0));
         assertThat(result).contains(TransactionProblem.LOST_WRITE.tag());
@@ -954,7 +844,7 @@ class RestartIT {
     }
 
     private void openAccount() {
-        openAccountIn(shop);
+        shop.openAccount(id);
     }
 
     private void add(int amount) {
@@ -964,10 +854,6 @@ class RestartIT {
     private int balance() {
         return Objects.requireNonNull(
                 shop.jdbc().queryForObject("SELECT balance FROM account WHERE id = ?", Integer.class, id));
-    }
-
-    private static Transaction transactionOf(Service service) {
-        return service.bean(TransactionCoordinator.class).current().orElseThrow();
     }
 
     private static void requestRollback() {
@@ -981,19 +867,6 @@ class RestartIT {
                 callback.accept(status);
             }
         });
-    }
-
-    /** Each call runs the next step, and further calls repeat the last one. */
-    private static Runnable inTurn(Runnable... steps) {
-        AtomicInteger calls = new AtomicInteger();
-        return () -> steps[Math.min(calls.getAndIncrement(), steps.length - 1)].run();
-    }
-
-    private static Runnable failingAfter(Runnable work) {
-        return () -> {
-            work.run();
-            throw new IllegalStateException("declined");
-        };
     }
 
     /** A participant that refuses a call, and responds to its rollback only when the outage ends. */
@@ -1010,7 +883,7 @@ class RestartIT {
         }
 
         void refuse() {
-            AdoptingTransaction transaction = (AdoptingTransaction) transactionOf(shop);
+            AdoptingTransaction transaction = (AdoptingTransaction) shop.transaction();
             refused.add(transaction);
             transaction.failed(transaction.enlistCall("faults"), new ConnectException());
             throw new IllegalStateException("refused");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -20,6 +22,11 @@ record Service(ConfigurableApplicationContext context) {
 
     JdbcTemplate jdbc() {
         return bean(JdbcTemplate.class);
+    }
+
+    /** Returns the transaction of the current thread. */
+    Transaction transaction() {
+        return bean(TransactionCoordinator.class).current().orElseThrow();
     }
 
     /** Lets a handler of another service run the code, through HTTP. */
@@ -40,6 +47,14 @@ record Service(ConfigurableApplicationContext context) {
 
     int rows(String id) {
         return jdbc().queryForList("SELECT id FROM entry WHERE id = ?", id).size();
+    }
+
+    void openAccount(String id) {
+        jdbc().update("INSERT INTO account VALUES (?, 0, 0)", id);
+    }
+
+    String deposit(String id) {
+        return "rows: " + jdbc().update("UPDATE account SET balance = balance + 1 WHERE id = ?", id);
     }
 
     /** Waits until all steps are confirmed or cancelled, and all messages are delivered or discarded. */
