@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator
 import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonProperty
 import com.fasterxml.jackson.annotation.JsonValue
+import io.distlock.devservers.StoredRecords
 import io.distlock.diagnostics.Problems
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatIllegalStateException
@@ -45,8 +46,7 @@ class KotlinArgumentTests {
 
     data class Grown(val sku: String, val count: Int, val note: String = "none")
 
-    @TestFactory
-    fun argumentsComeBack() = listOf(
+    private val arguments = listOf(
         Flag("a", true),
         Id("a"),
         Defaults(),
@@ -58,12 +58,28 @@ class KotlinArgumentTests {
         Names(1, "u", "yes", "card", true, 2),
         Mutable("a", true, "n"),
         Bean("a", true),
-    ).map { value ->
+    )
+
+    @TestFactory
+    fun argumentsComeBack() = arguments.map { value ->
         dynamicTest(value.toString()) {
             val codec = codec(value.javaClass)
 
             assertThat(ArgumentCodec.objectionTo(ArgumentCodec.types().constructType(value.javaClass))).isNull()
             assertThat(codec.decode(codec.encode(listOf(value)))).containsExactly(value)
+        }
+    }
+
+    @Test
+    fun releasedRecordsComeBack() {
+        val released = StoredRecords.released(1, "kotlin-arguments") {
+            StoredRecords.of(arguments.associate { it.toString() to codec(it.javaClass).encode(listOf(it)) })
+        }.texts()
+
+        assertThat(released).isNotEmpty()
+        released.forEach { (name, record) ->
+            val value = arguments.single { it.toString() == name }
+            assertThat(codec(value.javaClass).decode(record)).containsExactly(value)
         }
     }
 
