@@ -45,8 +45,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
 import org.springframework.amqp.core.MessageBuilder;
 import org.springframework.amqp.rabbit.connection.Connection;
@@ -116,18 +118,24 @@ class ReleasedFormatIT {
         assertThat(form(write())).containsExactlyElementsOf(form(released));
     }
 
-    @Test
-    void decisionIsRecoveredAndMessagesAreDelivered() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void decisionIsRecoveredAndMessagesAreDelivered(boolean ordered) throws Exception {
         ServiceDatabase database = ServiceDatabase.create(server, platform);
         SqlRecords.load(database.dataSource(), released);
         database.jdbc().update("UPDATE distlock_txn_service_lease SET lease_until = '2001-01-01'");
         database.jdbc().update("UPDATE distlock_txn_branch SET updated_at = '2001-01-01' WHERE state = 'SENDING'");
 
-        instance(database, "1s").run(context -> {
-            assertThat(context).hasNotFailed();
-            awaitNone(database, "distlock_txn_branch WHERE state <> 'CONFIRMED'");
-            awaitNone(database, "distlock_txn_service_decision");
-        });
+        instance(database, "1s")
+                .withPropertyValues("distlock.txn.messages.ordered=" + ordered)
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    awaitNone(database, "distlock_txn_branch WHERE state <> 'CONFIRMED'");
+                    awaitNone(database, "distlock_txn_service_decision");
+                    if (ordered) { // the relay has moved messages to this table
+                        awaitNone(database, "distlock_txn_message");
+                    }
+                });
 
         assertThat(kafka.stream().map(ReleasedFormatIT::describe).distinct())
                 .containsExactlyInAnyOrder(
