@@ -27,9 +27,9 @@ class PageNameTests {
     }
 
     @Test
-    void onlyTheUpgradePagesAndTheChangelogNameReleases() {
-        List<String> releases = Pattern.compile("(?m)^[0-9a-f]{7}")
-                .matcher(Repository.read(Repository.ROOT.resolve("tests/compatibility/baselines")))
+    void onlyThePagesAboutUpgradesNameReleases() {
+        List<String> releases = Pattern.compile("(?<=`)[0-9a-f]{7}(?=[0-9a-f]?`)")
+                .matcher(Repository.read(Repository.ROOT.resolve("docs/contributing/stored-formats.md")))
                 .results()
                 .map(MatchResult::group)
                 .toList();
@@ -43,6 +43,7 @@ class PageNameTests {
         assertThat(pages)
                 .containsExactlyInAnyOrder(
                         Path.of("CHANGELOG.md"),
+                        Path.of("docs/contributing/stored-formats.md"),
                         Path.of("docs/operate/upgrading.md"),
                         Path.of("docs/reference/older-releases.md"));
     }
