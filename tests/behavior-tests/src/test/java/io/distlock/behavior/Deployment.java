@@ -124,6 +124,13 @@ final class Deployment {
                 section,
                 service.name() + " problem",
                 output.stream().flatMap(Normalizer::problems).distinct());
+        recording.addAll(
+                section,
+                service.name() + " problem logger",
+                output.stream()
+                        .filter(line -> !Noise.isWarning(line))
+                        .flatMap(Normalizer::problemLoggers)
+                        .distinct());
     }
 
     private static Stream<String> texts(List<Event> events, String kind) {

@@ -12,6 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Normalizer {
 
     private static final Pattern PROBLEM = Pattern.compile("\\[distlock:([\\w.-]+)]");
+    private static final Pattern PROBLEM_LOGGER = Pattern.compile("(?<=^WARN |^ERROR )(\\S+): (?=.*\\[distlock:)");
     private static final Pattern THREAD = Pattern.compile("thread (named \\[.*?]|'.*?')");
 
     private Normalizer() {}
@@ -39,8 +40,14 @@ final class Normalizer {
         return name.replaceAll("\\d+", "<n>");
     }
 
+    /** Leaves out the logger of a problem, so that accepting a new logger does not accept a new text. */
     static String warning(String line) {
-        return text(THREAD.matcher(line).replaceAll(name -> Matcher.quoteReplacement(thread(name.group()))));
+        String message = PROBLEM_LOGGER.matcher(line).replaceFirst("");
+        return text(THREAD.matcher(message).replaceAll(name -> Matcher.quoteReplacement(thread(name.group()))));
+    }
+
+    static Stream<String> problemLoggers(String line) {
+        return PROBLEM_LOGGER.matcher(line).results().map(logger -> logger.group(1));
     }
 
     static Stream<String> problems(String line) {

@@ -46,6 +46,17 @@ class NormalizerTests {
     }
 
     @Test
+    void loggerOfAProblemIsSeparateFromItsText() {
+        String problem = "WARN a.Logger: Cause: text [distlock:feature.some-problem]";
+        String outage = "WARN a.Logger: Redis is unavailable";
+
+        assertThat(Normalizer.warning(problem)).isEqualTo("WARN Cause: text [distlock:feature.some-problem]");
+        assertThat(Normalizer.problemLoggers(problem)).containsExactly("a.Logger");
+        assertThat(Normalizer.warning(outage)).isEqualTo(outage);
+        assertThat(Normalizer.problemLoggers(outage)).isEmpty();
+    }
+
+    @Test
     void problemIsFoundByItsTag() {
         assertThat(Normalizer.problems("WARN any: Text [distlock:feature.some-problem]"))
                 .containsExactly("feature.some-problem");
