@@ -28,11 +28,6 @@ public final class ReleasedBuild {
         return worker.matches(workers) ? today.withClassPath(classPath(main)) : today;
     }
 
-    /** Whether the released version has a class of this name. */
-    public static boolean has(Class<?> type) {
-        return moduleOf(type).isPresent();
-    }
-
     /**
      * Replaces the published modules on a command's class path with those of a release, and drops the ones that the release lacks. Test
      * modules and third-party libraries stay.

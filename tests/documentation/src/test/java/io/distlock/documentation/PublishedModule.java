@@ -10,34 +10,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import org.springframework.util.PatternMatchUtils;
 import org.springframework.util.xml.DomUtils;
 import org.w3c.dom.Element;
 import org.xml.sax.SAXException;
 
 /** A published module, as its POM and its sources describe it. Immutable. */
-public record PublishedModule(String folder) {
+record PublishedModule(String folder) {
 
     private static final List<PublishedModule> ALL =
             Repository.publishedModules().stream().map(PublishedModule::new).toList();
 
-    public static List<PublishedModule> all() {
+    static List<PublishedModule> all() {
         return ALL;
     }
 
-    public String artifactId() {
+    String artifactId() {
         return Repository.artifactId(folder);
-    }
-
-    /** The packages and the declared libraries that an application gets with this module, also through other modules. */
-    public Stream<String> contents() {
-        return Stream.concat(
-                packages().stream(),
-                dependencies()
-                        .filter(dependency ->
-                                !"true".equals(DomUtils.getChildElementValueByTagName(dependency, "optional")))
-                        .filter(dependency -> !hasScope(dependency, "provided"))
-                        .flatMap(PublishedModule::contentsOf));
     }
 
     /** The modules against which this one compiles, including optional ones. */
@@ -72,17 +60,6 @@ public record PublishedModule(String folder) {
         } catch (IOException | ParserConfigurationException | SAXException e) {
             throw new IllegalStateException("Cannot read the POM of " + folder, e);
         }
-    }
-
-    private static Stream<String> contentsOf(Element dependency) {
-        String[] excluded = entries(dependency, "exclusions")
-                .map(PublishedModule::coordinates)
-                .toArray(String[]::new);
-        return Stream.concat(
-                Stream.of(coordinates(dependency)),
-                moduleOf(dependency).stream()
-                        .flatMap(PublishedModule::contents)
-                        .filter(content -> !PatternMatchUtils.simpleMatch(excluded, content)));
     }
 
     private static Optional<PublishedModule> moduleOf(Element dependency) {

@@ -8,52 +8,45 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Locale;
 
-/**
- * What one released version promised, a line each. {@code tests/compatibility/record} creates the lists of a new baseline; an existing
- * list is never overwritten.
- */
-record Released(String baseline, Path file) {
+/** The recorded lists of the last release. {@code tests/compatibility/record} creates those of a new baseline, and never overwrites one. */
+enum Released {
+    PROPERTIES,
+    ENDPOINTS,
+    METERS,
+    PROBLEMS,
+    ARTIFACTS;
 
-    private static final Path FOLDER = Repository.ROOT.resolve("tests/documentation/src/test/resources/released");
+    private static final Path FOLDER = Repository.ROOT
+            .resolve("tests/documentation/src/test/resources/released")
+            .resolve(Repository.read(Repository.ROOT.resolve("tests/compatibility/baseline"))
+                    .strip());
 
-    static List<String> baselines() {
-        return Repository.read(Repository.ROOT.resolve("tests/compatibility/baselines"))
-                .lines()
-                .toList();
+    /** The name of the list, with which its accepted breaks begin. */
+    String kind() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
-    static Released list(String baseline, String name) {
-        return new Released(baseline, FOLDER.resolve(baseline).resolve(name + ".txt"));
-    }
-
-    List<String> lines() {
-        return Repository.read(file).lines().toList();
-    }
-
+    /** Fails unless the missing lines are exactly the accepted ones. */
     void isKeptBy(List<String> today) {
-        isKeptBy(today, line -> line);
-    }
-
-    /** {@code promise} takes from a line what may change. */
-    void isKeptBy(List<String> today, UnaryOperator<String> promise) {
-        if (baseline.equals(System.getProperty("released.record")) && Files.notExists(file)) {
-            write(today);
+        Path file = FOLDER.resolve(kind() + ".txt");
+        if (Boolean.getBoolean("released.record") && Files.notExists(file)) {
+            write(file, today);
         }
-        List<String> promises = lines().stream().map(promise).toList();
-        List<String> kept = today.stream().map(promise).toList();
+        List<String> released = Repository.read(file).lines().toList();
 
-        assertThat(promises).isNotEmpty();
-        assertThat(promises.stream().filter(line -> !kept.contains(line)))
-                .as("lines of %s that programs rely on: deprecate, delegate, but keep them", FOLDER.relativize(file))
-                .isEmpty();
+        assertThat(released).isNotEmpty();
+        AcceptedBreaks.read()
+                .verify(
+                        kind(),
+                        released.stream().filter(line -> !today.contains(line)).toList());
     }
 
-    private void write(List<String> today) {
+    private static void write(Path file, List<String> lines) {
         try {
             Files.createDirectories(file.getParent());
-            Files.write(file, today);
+            Files.write(file, lines);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -19,26 +19,18 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Dashboards and references to beans that were made for a released version work with today's. */
-@ParameterizedClass
-@MethodSource("io.distlock.released.Released#baselines")
+/** Dashboards and alerts that were made for the last release find their meters. */
 class ReleasedNamesTests {
 
     /** Registered on other threads, possibly after the transaction has returned. */
@@ -46,10 +38,6 @@ class ReleasedNamesTests {
             List.of("distlock.transaction", "distlock.transaction.phase", "distlock.transaction.branch");
 
     private static List<String> meters;
-    private static List<String> beans;
-
-    @Parameter
-    String baseline;
 
     @BeforeAll
     static void runApplication() {
@@ -79,18 +67,12 @@ class ReleasedNamesTests {
                             .extracting(meter -> meter.getId().getName())
                             .containsAll(LATE_METERS));
                     meters = meters(registry);
-                    beans = beans(context);
                 });
     }
 
     @Test
     void metersAreKept() {
-        Released.list(baseline, "meters").isKeptBy(meters);
-    }
-
-    @Test
-    void beansOfTheApiAreKept() {
-        Released.list(baseline, "beans").isKeptBy(beans);
+        Released.METERS.isKeptBy(meters);
     }
 
     private static List<String> meters(MeterRegistry registry) {
@@ -99,17 +81,6 @@ class ReleasedNamesTests {
                 .filter(id -> id.getName().startsWith("distlock."))
                 .map(id -> id.getName() + id.getTags().stream().map(Tag::getKey).toList())
                 .distinct()
-                .sorted()
-                .toList();
-    }
-
-    private static List<String> beans(ApplicationContext context) {
-        Set<Class<?>> api = Set.copyOf(PublicApi.types());
-        return Arrays.stream(context.getBeanDefinitionNames())
-                .filter(name -> !name.contains("."))
-                .flatMap(name -> api.stream()
-                        .filter(type -> context.isTypeMatch(name, type))
-                        .map(type -> name + " is " + type.getName()))
                 .sorted()
                 .toList();
     }

@@ -1,4 +1,4 @@
-/** Holds today's code to what released versions promised to programs: types, properties, endpoints, meters, beans and artifacts. */
+/** Compares the working tree with what the user docs of the last release show: API, properties, endpoints, meters, problems and artifacts. */
 @NullMarked
 package io.distlock.released;
 

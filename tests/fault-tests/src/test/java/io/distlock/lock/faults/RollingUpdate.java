@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.DatabaseServer;
-import io.distlock.devservers.ReleasedBuild;
 import io.distlock.devservers.WorkerEvent;
 import io.distlock.devservers.WorkerProcess;
-import io.distlock.lock.jdbc.JdbcLockStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,12 +50,7 @@ class RollingUpdate {
     private WorkerProcess newTwo;
 
     static List<Store> stores() {
-        if (!DatabaseServer.isDefault()) {
-            return List.of(Store.JDBC);
-        }
-        return ReleasedBuild.has(JdbcLockStore.class)
-                ? List.of(Store.REDIS, Store.ZOOKEEPER, Store.JDBC)
-                : List.of(Store.REDIS, Store.ZOOKEEPER);
+        return DatabaseServer.isDefault() ? List.of(Store.REDIS, Store.ZOOKEEPER, Store.JDBC) : List.of(Store.JDBC);
     }
 
     @BeforeEach

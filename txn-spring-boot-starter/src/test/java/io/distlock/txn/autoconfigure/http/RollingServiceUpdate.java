@@ -7,14 +7,10 @@ import static org.springframework.transaction.support.TransactionSynchronization
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.DatabaseUrl;
-import io.distlock.devservers.ReleasedBuild;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.WorkerEvent;
 import io.distlock.devservers.WorkerProcess;
-import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.TransactionId;
-import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
-import io.distlock.txn.engine.Confirmations;
 import io.distlock.txn.log.DecisionCodec;
 import io.distlock.txn.spi.DecisionRecord;
 import java.io.IOException;
@@ -24,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,10 +53,6 @@ class RollingServiceUpdate {
         }
     }
 
-    /** One release introduced both joined connections and store fingerprints. */
-    private final boolean releaseHasJoinedMode = ReleasedBuild.has(JoinedConnectionsAutoConfiguration.class);
-
-    private final Version old = releaseHasJoinedMode ? Version.OLD_JOINED : Version.OLD_JTA;
     private final List<String> committed = new ArrayList<>();
     private final Set<TransactionId> kept = new HashSet<>();
     private DatabaseServer server;
@@ -82,7 +74,7 @@ class RollingServiceUpdate {
         account = new Service("account");
         services = List.of(order, stock, account);
         order.launch(Version.OLD_JTA);
-        stock.launch(old);
+        stock.launch(Version.OLD_JOINED);
         account.launch(Version.JOINED);
         services.forEach(Service::awaitReady);
     }
@@ -96,15 +88,15 @@ class RollingServiceUpdate {
     @Test
     void transactionsStayAtomicDuringAnUpgradeAndADowngrade() {
         replace(order, Version.JTA, stock);
-        assertThat(services).extracting(service -> service.version).containsExactly(Version.JTA, old, Version.JOINED);
+        assertThat(services)
+                .extracting(service -> service.version)
+                .containsExactly(Version.JTA, Version.OLD_JOINED, Version.JOINED);
         services.forEach(this::commitAndRollBack);
         replace(stock, Version.JOINED, order);
-        replace(account, old, stock);
-        if (releaseHasJoinedMode) {
-            replace(order, Version.OLD_JTA, account);
-            replace(stock, old, order);
-            services.forEach(this::commitAndRollBack);
-        }
+        replace(account, Version.OLD_JOINED, stock);
+        replace(order, Version.OLD_JTA, account);
+        replace(stock, Version.OLD_JOINED, order);
+        services.forEach(this::commitAndRollBack);
     }
 
     private void commitAndRollBack(Service initiator) {
@@ -115,7 +107,7 @@ class RollingServiceUpdate {
         rollBack(initiator, rollsBack);
 
         awaitOutcomes();
-        awaitDecisions((service, decision) -> false);
+        awaitDecisions(decision -> false);
         assertCallbacks(initiator, commits, rollsBack);
     }
 
@@ -135,17 +127,15 @@ class RollingServiceUpdate {
         commit(peer, peerCommits);
         rollBack(peer, peerRollsBack);
         victim.awaitReady();
-        long inArchive = releaseHasJoinedMode
-                ? 2
-                        * Stream.of(victim, peer)
-                                .filter(initiator -> !initiator.equals(stock))
-                                .count()
-                : 0;
+        long inArchive = 2
+                * Stream.of(victim, peer)
+                        .filter(initiator -> !initiator.equals(stock))
+                        .count();
         assertThat(server.preparedTransactions()).as("branches to recover").isEqualTo(8 + inArchive);
         services.forEach(service -> service.address.way = Gateway.STRAIGHT);
 
         awaitOutcomes();
-        awaitDecisions(RollingServiceUpdate::lacksOnlyAWitness);
+        awaitDecisions(DecisionRecord::isUnconfirmed);
         assertCallbacks(victim, decided, undecided);
     }
 
@@ -183,7 +173,7 @@ class RollingServiceUpdate {
             assertThat(archive.queryForList("SELECT id FROM entry", String.class))
                     .as("entries of the second database of stock")
                     .containsExactlyInAnyOrderElementsOf(committed.stream()
-                            .filter(id -> releaseHasJoinedMode && !id.startsWith(stock.name))
+                            .filter(id -> !id.startsWith(stock.name))
                             .toList());
             for (Service service : services) {
                 assertThat(service.jdbc.queryForList("SELECT id FROM entry", String.class))
@@ -194,28 +184,13 @@ class RollingServiceUpdate {
     }
 
     /** Waits until every COMMIT since the previous call is deleted or may stay. */
-    private void awaitDecisions(BiPredicate<Service, DecisionRecord> mayStay) {
+    private void awaitDecisions(Predicate<DecisionRecord> mayStay) {
         for (Service service : services) {
             await().atMost(TestTimeout.LIMIT).untilAsserted(() -> assertThat(service.commitDecisions())
                     .as("unacknowledged decisions of " + service.name)
-                    .allMatch(decision -> kept.contains(decision.transaction()) || mayStay.test(service, decision)));
+                    .allMatch(decision -> kept.contains(decision.transaction()) || mayStay.test(decision)));
             service.commitDecisions().forEach(decision -> kept.add(decision.transaction()));
         }
-    }
-
-    /** A release without the unconfirmed state gets a hazard from a current instance instead. */
-    private static boolean lacksOnlyAWitness(Service initiator, DecisionRecord decision) {
-        if (!initiator.version.isReleased() || ReleasedBuild.has(Confirmations.class)) {
-            return decision.isUnconfirmed();
-        }
-        List<String> current = initiator.peers().stream()
-                .filter(peer -> !peer.version.isReleased())
-                .map(peer -> "http:" + peer.name)
-                .toList();
-        return !decision.heuristics().isEmpty()
-                && decision.heuristics().stream()
-                        .allMatch(note -> note.outcome() == HeuristicOutcome.HAZARD
-                                && current.contains(note.branch().participant()));
     }
 
     /** A database, an address, and one instance at a time. */
@@ -270,7 +245,7 @@ class RollingServiceUpdate {
                                     "distlock.txn.xa.enabled=true",
                                     "distlock.txn.http.enabled=true",
                                     "distlock.txn.http.secret=" + SECRET));
-            if (releaseHasJoinedMode && nextVersion.isJoined()) {
+            if (nextVersion.isJoined()) {
                 // With the outbox as a second store, a successor acknowledges COMMIT only if it recognizes the
                 // fingerprint.
                 properties.add("distlock.txn.messages.enabled=true");
@@ -278,10 +253,6 @@ class RollingServiceUpdate {
                     main = ArchivingWorker.class;
                     properties.add("test.archive.jdbc-url=" + server.jdbcUrl("archive_db"));
                     properties.add("test.archive.minimum-idle=1");
-                }
-                if (nextVersion.isReleased() && instances > 0) {
-                    // On PostgreSQL, the release's script would wait for the predecessor's prepared branches.
-                    properties.add("distlock.txn.tcc.initialize-schema=never");
                 }
             }
             for (Service peer : peers()) {
