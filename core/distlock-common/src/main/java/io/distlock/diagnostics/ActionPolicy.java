@@ -1,40 +1,56 @@
 package io.distlock.diagnostics;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Chooses the action of each problem. The most specific entry wins, and a problem without one has its default action.
  *
  * @param entries the action for an ID, for {@code <feature>.*} or for {@code *}
- * @param strict the value of {@code distlock.strict}, if it is set
- * @param hasServices whether {@code distlock.txn.services} is set
+ * @param strict the value of {@code distlock.strict}
  */
-public record ActionPolicy(Map<String, Action> entries, Optional<Boolean> strict, boolean hasServices) {
+public record ActionPolicy(Map<String, Action> entries, boolean strict) {
 
+    public static final String STRICT = "distlock.strict";
     public static final String PREFIX = "distlock.diagnostics";
     public static final String ALL = "*";
 
-    /** @param reason for a rejection, the setting that causes it */
-    record Choice(Action action, String reason) {}
-
-    private static final Choice WARNING = new Choice(Action.WARN, "");
-    private static final Choice BY_STRICT = new Choice(Action.REJECT, "distlock.strict is true");
-    private static final Choice BY_SERVICES =
-            new Choice(Action.REJECT, "distlock.txn.services is set; distlock.strict=false logs a warning instead");
+    /** @param acceptance for a rejection, the sentence that says how to accept the problem */
+    record Choice(Action action, String acceptance) {}
 
     public ActionPolicy {
         entries = Map.copyOf(entries);
     }
 
-    /** Whether this entry can select that action for the problem. */
-    public static boolean allows(Problem problem, String entry, Action action) {
+    /**
+     * Reads the three lists of {@code distlock.diagnostics}. An entry of several lists gets the strictest of their actions, and can be a tag
+     * as it is copied from a log.
+     *
+     * @param lists returns the entries of a property
+     */
+    public static ActionPolicy of(Function<String, List<String>> lists, boolean strict) {
+        Map<String, Action> entries = new HashMap<>();
+        for (Action action : Action.values()) {
+            lists.apply(PREFIX + "." + action.key()).stream()
+                    .map(entry -> entry.strip().toLowerCase(Locale.ROOT).replaceAll("^\\[?(distlock:)?|]$", ""))
+                    .filter(entry -> !entry.isEmpty())
+                    .forEach(entry -> entries.put(entry, action));
+        }
+        return new ActionPolicy(entries, strict);
+    }
+
+    /** Whether an entry can select that action for the problem. */
+    public static boolean allows(Problem problem, Action action) {
         return switch (problem.definition().defaultAction()) {
             case ALWAYS_REJECTED -> action == Action.REJECT;
-            case NEVER_REJECTED, RECURRING -> action != Action.REJECT;
-            case REJECTED_BY_ID -> action != Action.REJECT || entry.equals(problem.id());
-            default -> true;
+            case NEVER_REJECTED -> action != Action.REJECT;
+            case REJECTED, WARN -> true;
         };
     }
 
@@ -44,25 +60,36 @@ public record ActionPolicy(Map<String, Action> entries, Optional<Boolean> strict
     }
 
     Choice choose(Problem problem) {
-        return Stream.of(problem.id(), featureEntry(problem), ALL)
+        Optional<String> entry = Stream.of(problem.id(), featureEntry(problem), ALL)
                 .filter(entries::containsKey)
-                .findFirst()
-                .filter(entry -> allows(problem, entry, entries.getOrDefault(entry, Action.WARN)))
-                .map(entry ->
-                        new Choice(entries.getOrDefault(entry, Action.WARN), PREFIX + ".reject contains " + entry))
-                .orElseGet(() -> byDefault(problem.definition().defaultAction()));
+                .findFirst();
+        Action action = entry.map(entries::get)
+                .filter(listed -> allows(problem, listed))
+                .orElseGet(() -> byDefault(problem));
+        if (!allows(problem, Action.WARN)) {
+            return new Choice(action, "No setting accepts this problem.");
+        }
+        String removal =
+                entry.equals(Optional.of(problem.id())) ? "remove it from %s.reject and ".formatted(PREFIX) : "";
+        return new Choice(
+                action, "To accept this problem, %sset %s.".formatted(removal, lineThatAccepts(List.of(problem))));
     }
 
-    private Choice byDefault(DefaultAction action) {
-        Choice byStrict = strict.orElse(false) ? BY_STRICT : WARNING;
-        Choice withServices = strict.isPresent() ? byStrict : BY_SERVICES;
-        return switch (action) {
-            case WARN, REJECTED_BY_ID, NEVER_REJECTED, RECURRING -> WARNING;
-            case STRICT -> byStrict;
-            case STRICT_OR_SERVICES -> hasServices ? withServices : byStrict;
-            case SERVICES -> hasServices ? withServices : WARNING;
-            case REJECT -> new Choice(Action.REJECT, PREFIX + ".warn does not list this problem");
-            case ALWAYS_REJECTED -> new Choice(Action.REJECT, "it could never commit");
+    /** Returns the setting that turns these problems into warnings, and keeps the entries that it already has. */
+    public String lineThatAccepts(List<Problem> problems) {
+        Stream<String> listed = entries.keySet().stream()
+                .filter(entry -> entries.get(entry) == Action.WARN)
+                .sorted();
+        return Stream.concat(listed, problems.stream().map(Problem::id))
+                .distinct()
+                .collect(Collectors.joining(",", PREFIX + ".warn=", ""));
+    }
+
+    private Action byDefault(Problem problem) {
+        return switch (problem.definition().defaultAction()) {
+            case ALWAYS_REJECTED -> Action.REJECT;
+            case REJECTED -> strict || problem.isRequested() ? Action.REJECT : Action.WARN;
+            case WARN, NEVER_REJECTED -> Action.WARN;
         };
     }
 }

@@ -6,13 +6,11 @@ import java.util.Arrays;
  * The entry of a problem in its catalog.
  *
  * @param id the feature, a dot and a name
- * @param logger the name of its logger after {@code io.distlock.}, which stays when the code moves because users configure it
  * @param text what is wrong, with {@code %s} for each argument
  * @param remedy what to change, with the same placeholders; empty if only the manual has one
  * @param rejectedText replaces the text in a rejection, with the same placeholders
  */
-public record Definition(
-        String id, DefaultAction defaultAction, String logger, String text, String remedy, String rejectedText) {
+public record Definition(String id, DefaultAction defaultAction, String text, String remedy, String rejectedText) {
 
     private static final String PLACEHOLDER = "%s";
 
@@ -22,16 +20,20 @@ public record Definition(
         }
     }
 
-    public Definition(String id, DefaultAction defaultAction, String logger, String text, String remedy) {
-        this(id, defaultAction, logger, text, remedy, text);
+    public Definition(String id, DefaultAction defaultAction, String text, String remedy) {
+        this(id, defaultAction, text, remedy, text);
     }
 
     public String feature() {
         return id.substring(0, id.indexOf('.'));
     }
 
+    String loggerName() {
+        return "io.distlock.problems." + id;
+    }
+
     Definition asRejected() {
-        return new Definition(id, defaultAction, logger, rejectedText, remedy);
+        return new Definition(id, defaultAction, rejectedText, remedy);
     }
 
     String describe(Object[] arguments) {

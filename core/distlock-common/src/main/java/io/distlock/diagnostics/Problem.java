@@ -15,6 +15,16 @@ public interface Problem extends Serializable {
         return definition().id();
     }
 
+    /** Whether each occurrence is logged, at a limited rate, because each one can need attention. */
+    default boolean isLoggedEachTime() {
+        return false;
+    }
+
+    /** Whether the application has asked for the check, so that {@code distlock.strict} does not affect it. */
+    default boolean isRequested() {
+        return false;
+    }
+
     /** What each of its messages ends with. */
     default String tag() {
         return "[distlock:%s]".formatted(id());

@@ -21,13 +21,13 @@ final class ProblemLog {
 
     ProblemLog(Problem problem, LongSupplier nanoTime) {
         this.problem = problem;
-        this.log = LoggerFactory.getLogger("io.distlock." + problem.definition().logger());
+        this.log = LoggerFactory.getLogger(problem.definition().loggerName());
         this.rate = new RateLimit(PER_MINUTE, nanoTime);
     }
 
     /** Returns false if the occurrence was only logged at DEBUG level. */
     boolean write(Definition definition, Object[] arguments) {
-        boolean recurs = definition.defaultAction() == DefaultAction.RECURRING;
+        boolean recurs = problem.isLoggedEachTime();
         RateLimit.Position position = recurs ? rate.next(problem.id()) : remember(arguments);
         switch (position) {
             case WITHIN -> log.warn("{} {}", definition.describe(arguments), problem.tag());

@@ -1,6 +1,7 @@
 package io.distlock.diagnostics;
 
 import io.distlock.diagnostics.ActionPolicy.Choice;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,7 @@ public final class Problems {
     private final BiFunction<String, String, RuntimeException> exceptions;
     private final LongSupplier nanoTime;
     private final ProblemCounts counts = new ProblemCounts();
+    private final StartupRejections startup = new StartupRejections();
     private final Map<Problem, Choice> choices = new ConcurrentHashMap<>();
     private final Map<Problem, ProblemLog> logs = new ConcurrentHashMap<>();
 
@@ -37,10 +39,12 @@ public final class Problems {
         this.nanoTime = nanoTime;
     }
 
-    /** For use without Spring, where every problem has its default action. */
-    public static Problems withDefaults(boolean strict) {
+    /** For use without Spring, where {@code distlock.strict} and {@code distlock.diagnostics.*} are system properties. */
+    public static Problems withDefaults() {
         return new Problems(
-                () -> new ActionPolicy(Map.of(), Optional.of(strict), false),
+                () -> ActionPolicy.of(
+                        name -> List.of(System.getProperty(name, "").split(",")),
+                        !"false".equalsIgnoreCase(System.getProperty(ActionPolicy.STRICT))),
                 (message, remedy) -> new IllegalArgumentException(message),
                 System::nanoTime);
     }
@@ -53,6 +57,14 @@ public final class Problems {
         }
     }
 
+    /**
+     * As {@link #report}, for a check of settings or declarations. While the application starts, a rejection is {@linkplain #startup collected}
+     * and this method returns, so the caller must be able to continue as after a warning.
+     */
+    public void reportAtStartup(Problem problem, Object... arguments) {
+        rejectionFor(problem, arguments).ifPresent(startup::add);
+    }
+
     /** Reports an occurrence, and returns the exception instead of throwing it. */
     public Optional<RuntimeException> rejectionFor(Problem problem, Object... arguments) {
         Choice choice = choiceFor(problem);
@@ -62,8 +74,7 @@ public final class Problems {
         }
         counts.increment(problem, Action.REJECT);
         Definition definition = problem.definition().asRejected();
-        String message = "%s (Rejected because %s.) %s"
-                .formatted(definition.describe(arguments), choice.reason(), problem.tag());
+        String message = "%s (%s) %s".formatted(definition.describe(arguments), choice.acceptance(), problem.tag());
         return Optional.of(Rejection.mark(exceptions.apply(message, definition.describeRemedy(arguments)), problem));
     }
 
@@ -86,6 +97,14 @@ public final class Problems {
 
     public Action actionOf(Problem problem) {
         return choiceFor(problem).action();
+    }
+
+    public ActionPolicy policy() {
+        return policy.get();
+    }
+
+    public StartupRejections startup() {
+        return startup;
     }
 
     public ProblemCounts counts() {

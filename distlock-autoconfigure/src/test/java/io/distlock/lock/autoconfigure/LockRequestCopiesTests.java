@@ -113,7 +113,7 @@ class LockRequestCopiesTests {
                 text -> text,
                 (method, type) -> false,
                 ExpressionVariables.of(new DefaultListableBeanFactory()),
-                Problems.withDefaults(false));
+                Problems.withDefaults());
 
         LockOperation operation = source.get(Stock.class.getMethod("reserve"), Stock.class);
 

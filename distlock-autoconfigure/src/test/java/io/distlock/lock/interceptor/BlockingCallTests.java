@@ -228,7 +228,7 @@ class BlockingCallTests {
     @Test
     void lossAfterTheWorkInterruptsNobody() throws Exception {
         FakeLockHandle[] held = new FakeLockHandle[1];
-        AnnotatedLocks annotatedLocks = new AnnotatedLocks(() -> Problems.withDefaults(false));
+        AnnotatedLocks annotatedLocks = new AnnotatedLocks(() -> Problems.withDefaults());
         FakeLockHandle handle = new FakeLockHandle(locks, io.distlock.lock.LockKey.of("x"), 1, true);
         held[0] = handle;
         WorkInterrupt interrupt = WorkInterrupt.begin(annotatedLocks.add(

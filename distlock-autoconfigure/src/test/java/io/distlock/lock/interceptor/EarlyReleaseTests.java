@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
@@ -163,7 +162,7 @@ class EarlyReleaseTests {
     @Test
     void onlyTheFirstReportedNamesAreRemembered() {
         Problems problems = new Problems(
-                () -> new ActionPolicy(Map.of("*", Action.IGNORE), Optional.empty(), false),
+                () -> new ActionPolicy(Map.of("*", Action.IGNORE), true),
                 (message, remedy) -> new IllegalStateException(message),
                 () -> 0);
         AtomicLong reports = new AtomicLong();

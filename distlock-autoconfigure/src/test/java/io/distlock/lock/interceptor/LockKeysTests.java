@@ -231,7 +231,7 @@ class LockKeysTests {
                 method(),
                 MethodParameters.of(method(), null),
                 ExpressionVariables.of(beans),
-                Problems.withDefaults(false),
+                Problems.withDefaults(),
                 DistributedLockConfigurationException::new);
         return MethodExpression.parse(scope, "key", expression);
     }

@@ -1,6 +1,5 @@
 package io.distlock.documentation;
 
-import io.distlock.diagnostics.DefaultAction;
 import io.distlock.diagnostics.Problem;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,20 +127,16 @@ final class ProblemsPage {
                         explanation.cause(),
                         explanation.consequence(),
                         remedyOf(problem),
-                        describe(problem.definition().defaultAction()));
+                        describe(problem));
     }
 
-    private static String describe(DefaultAction action) {
-        return switch (action) {
-            case WARN -> "Warning.";
-            case STRICT -> "Warning; rejected in strict mode.";
-            case STRICT_OR_SERVICES -> "Warning; rejected in strict mode, and with a list of services.";
-            case SERVICES -> "Warning; rejected with a list of services.";
-            case REJECT -> "Rejected.";
-            case REJECTED_BY_ID -> "Warning; rejected only by its exact ID.";
-            case NEVER_REJECTED -> "Warning; never rejected.";
-            case RECURRING -> "Warning each time; never rejected.";
+    private static String describe(Problem problem) {
+        return switch (problem.definition().defaultAction()) {
             case ALWAYS_REJECTED -> "Always rejected.";
+            case REJECTED -> "Rejected.";
+            case WARN -> "Warning.";
+            case NEVER_REJECTED ->
+                problem.isLoggedEachTime() ? "Warning each time; never rejected." : "Warning; never rejected.";
         };
     }
 

@@ -27,7 +27,7 @@ class LibraryHookTests {
 
     private static final String TAG = ConfigProblem.LIBRARY_INTERNALS.tag();
 
-    private final Problems problems = Problems.withDefaults(true);
+    private final Problems problems = Problems.withDefaults();
 
     @ParameterizedTest
     @EnumSource

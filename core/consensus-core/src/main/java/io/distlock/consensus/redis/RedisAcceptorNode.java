@@ -71,7 +71,7 @@ public final class RedisAcceptorNode implements AcceptorNode {
      * @param client stays the caller's, who closes it after the node
      */
     public static RedisAcceptorNode create(RedisClient client, RedisURI uri, RedisAcceptorOptions options) {
-        return create(client, uri, options, Problems.withDefaults(false));
+        return create(client, uri, options, Problems.withDefaults());
     }
 
     /** Creates an acceptor that reports problems with an application's actions instead of the default ones. Opens nothing yet. */

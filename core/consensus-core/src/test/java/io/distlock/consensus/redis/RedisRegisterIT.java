@@ -222,7 +222,7 @@ class RedisRegisterIT {
 
     @Test
     void runningServerIsNotCountedWhileItDoesNotSync() {
-        AtomicLong nanos = watchFirstServer(Problems.withDefaults(false));
+        AtomicLong nanos = watchFirstServer(Problems.withDefaults());
         assertThat(ask(0)).isNotInstanceOf(Reply.Refused.class);
 
         servers.node(0).command("CONFIG", "SET", "appendfsync", "everysec");
@@ -235,7 +235,7 @@ class RedisRegisterIT {
 
     @Test
     void runningServerThatSuspendsFsyncIsReportedAndCountedEvenInStrictMode() {
-        AtomicLong nanos = watchFirstServer(Problems.withDefaults(true));
+        AtomicLong nanos = watchFirstServer(Problems.withDefaults());
         assertThat(ask(0)).isNotInstanceOf(Reply.Refused.class);
         assertThat(nodes.get(0).warnings()).isEmpty();
 
@@ -334,8 +334,7 @@ class RedisRegisterIT {
 
     private static Problems rejectingSuspendedFsync() {
         return new Problems(
-                () -> new ActionPolicy(
-                        Map.of(ConsensusProblem.FSYNC_SUSPENDED.id(), Action.REJECT), Optional.empty(), false),
+                () -> new ActionPolicy(Map.of(ConsensusProblem.FSYNC_SUSPENDED.id(), Action.REJECT), true),
                 (message, remedy) -> new IllegalStateException(message),
                 System::nanoTime);
     }

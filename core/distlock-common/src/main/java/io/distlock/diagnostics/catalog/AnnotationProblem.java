@@ -1,6 +1,6 @@
 package io.distlock.diagnostics.catalog;
 
-import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -14,7 +14,7 @@ public enum AnnotationProblem implements Problem {
      *
      * <p>Add the unit, as in {@code 500ms} or {@code 500s}.
      */
-    DURATION_WITHOUT_UNIT("annotation.duration-without-unit", WARN, "spring.settings.DurationAttribute", "%s: %s", ""),
+    DURATION_WITHOUT_UNIT("annotation.duration-without-unit", WARN, "%s: %s", ""),
 
     /**
      * A method calls an annotated method of the same object. The call bypasses the proxy, so the annotation has no effect unless an outer
@@ -23,7 +23,6 @@ public enum AnnotationProblem implements Problem {
     SELF_INVOCATION(
             "annotation.self-invocation",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect when it is called from %s, because self-invocation bypasses the proxy.",
             "Move the method to another bean, or call it through a @Lazy reference to this bean."),
 
@@ -31,7 +30,6 @@ public enum AnnotationProblem implements Problem {
     ATTRIBUTES_IGNORED(
             "annotation.attributes-ignored",
             WARN,
-            "spring.proxy.Findings",
             "%s %s with its %s.",
             "Keep one annotation, and set all attributes there."),
 
@@ -39,15 +37,13 @@ public enum AnnotationProblem implements Problem {
     MISSING_ALIAS(
             "annotation.missing-alias",
             WARN,
-            "spring.proxy.Findings",
             "%s ignores %s of @%s.",
             "Declare the attribute with @AliasFor(annotation = %s.class)."),
 
     /** A composed annotation is on a constructor. It has no effect. */
     ON_CONSTRUCTOR(
             "annotation.on-constructor",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect, because a proxy cannot intercept a constructor.",
             "Move the work to an annotated method, and call it from an ApplicationRunner."),
 
@@ -59,8 +55,7 @@ public enum AnnotationProblem implements Problem {
      */
     ON_CALLBACK(
             "annotation.on-callback",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect when it is called as %s, which bypasses the proxy.",
             "%s"),
 
@@ -73,15 +68,13 @@ public enum AnnotationProblem implements Problem {
     ON_INFERRED_CALLBACK(
             "annotation.on-inferred-callback",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect when it is called as %s, which bypasses the proxy.",
             "%s"),
 
     /** The annotated bean is itself advice or infrastructure, for which Spring creates no proxy. The annotation has no effect. */
     NO_PROXY(
             "annotation.no-proxy",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect, because Spring creates no proxy for bean '%s'.",
             "Move the method to a bean that is neither advice nor infrastructure."),
 
@@ -91,8 +84,7 @@ public enum AnnotationProblem implements Problem {
      */
     CIRCULAR_LISTENER(
             "annotation.circular-listener",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect when it is called for @%s: bean '%s' is part of a circular reference, so Spring registered it without its"
                     + " proxy.",
             "Add @Lazy where the bean is injected, or remove the cycle."),
@@ -100,8 +92,7 @@ public enum AnnotationProblem implements Problem {
     /** A {@code @Confirm} or {@code @Cancel} method has the annotation, and its bean has a JDK proxy. Phase two bypasses that proxy. */
     JDK_PROXY(
             "annotation.jdk-proxy",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect when it is called to confirm or cancel a branch, which bypasses a JDK proxy.",
             "Set spring.aop.proxy-target-class to true."),
 
@@ -111,8 +102,7 @@ public enum AnnotationProblem implements Problem {
      */
     PACKAGE_PRIVATE(
             "annotation.package-private",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect, because the proxy of %s cannot override a package-private method of another package.",
             "Make the method public or protected."),
 
@@ -120,7 +110,6 @@ public enum AnnotationProblem implements Problem {
     REGISTERED_SINGLETON(
             "annotation.registered-singleton",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect, because bean '%s' was registered as a finished object and has no proxy.",
             "Replace registerSingleton with registerBean or a @Bean method."),
 
@@ -132,8 +121,7 @@ public enum AnnotationProblem implements Problem {
      */
     EARLY_BEAN(
             "annotation.early-bean",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect, because bean '%s' was created before its proxy could be made.",
             "%s"),
 
@@ -141,7 +129,6 @@ public enum AnnotationProblem implements Problem {
     NO_PUBLIC_METHOD(
             "annotation.no-public-method",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect, because it applies only to public methods, and the class has none.",
             "Make the methods public, or annotate them."),
 
@@ -149,7 +136,6 @@ public enum AnnotationProblem implements Problem {
     TRY_WITHOUT_PARTICIPANT(
             "annotation.try-without-participant",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect, because %s is not a participant.",
             "Add @TccParticipant directly to the class."),
 
@@ -157,15 +143,13 @@ public enum AnnotationProblem implements Problem {
     TRY_ON_GENERIC_METHOD(
             "annotation.try-on-generic-method",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect, because it is inherited from a generic method.",
             "Repeat the annotation on the implementation."),
 
     /** One declaration has two lock annotations with different names. Only one lock is acquired. */
     TWO_LOCKS(
             "annotation.two-locks",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s %s.",
             "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager."),
 
@@ -173,15 +157,13 @@ public enum AnnotationProblem implements Problem {
     OVERRIDDEN_LOCK(
             "annotation.overridden-lock",
             WARN,
-            "spring.proxy.Findings",
             "%s %s.",
             "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager."),
 
     /** A composed lock annotation is on a class without locked methods. No lock is acquired. */
     LOCK_ON_CLASS(
             "annotation.lock-on-class",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s has no effect, because it applies only to methods.",
             "Move @%s to each method that needs the lock."),
 
@@ -189,7 +171,6 @@ public enum AnnotationProblem implements Problem {
     LOCK_ON_CLASS_AND_METHOD(
             "annotation.lock-on-class-and-method",
             WARN,
-            "spring.proxy.Findings",
             "%s has no effect, because it applies only to methods.",
             "Move @%s to each method that needs the lock."),
 
@@ -202,8 +183,7 @@ public enum AnnotationProblem implements Problem {
      */
     LAZY_RESULT(
             "annotation.lazy-result",
-            STRICT,
-            "spring.KotlinResults",
+            REJECTED,
             "%s on %s does not cover work that runs after the method returns %s.",
             "%s"),
 
@@ -213,17 +193,13 @@ public enum AnnotationProblem implements Problem {
      * <p>Correct the name of the property.
      */
     UNKNOWN_EXPRESSION_PROPERTY(
-            "annotation.unknown-expression-property",
-            WARN,
-            "spring.spel.ExpressionTypes",
-            "%s: %s, so it fails unless a subclass does.",
-            "%s");
+            "annotation.unknown-expression-property", WARN, "%s: %s, so it fails unless a subclass does.", "%s");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    AnnotationProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    AnnotationProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

@@ -16,7 +16,6 @@ public enum CacheProblem implements Problem {
     ENTRY_AS_LOCK(
             "cache.entry-as-lock",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. The eviction is repeated after the"
                     + " outcome, and removes an entry that another request has added since.",
             "If the entry serves as a lock, use @DistributedLock."),
@@ -28,7 +27,6 @@ public enum CacheProblem implements Problem {
     INDEPENDENT_EVICTION(
             "cache.independent-eviction",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "Independent work evicts from cache '%s' while its distributed transaction has uncommitted writes. If the eviction is for"
                     + " those writes, another request can cache the old value again.",
             "Evict in the method that writes, not in one with REQUIRES_NEW or NOT_SUPPORTED."),
@@ -40,7 +38,6 @@ public enum CacheProblem implements Problem {
     PUT_DISCARDED(
             "cache.put-discarded",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction does not store a value in the transaction-aware cache '%s', because it has evicted and missed that"
                     + " entry before, so the value may be outdated.",
             "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first."),
@@ -49,7 +46,6 @@ public enum CacheProblem implements Problem {
     PUT_STAYS(
             "cache.put-stays",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction puts a value into cache '%s', which no @Cacheable method uses. The entry is never evicted for a"
                     + " rollback, because it may be the only copy.",
             "If it mirrors database rows, load it with @Cacheable, or evict it instead of putting it."),
@@ -61,7 +57,6 @@ public enum CacheProblem implements Problem {
     PUT_EVICTED(
             "cache.put-evicted",
             NEVER_REJECTED,
-            "txn.autoconfigure.cache.CacheChanges",
             "A rollback has evicted a value from cache '%s', because its distributed transaction had evicted and missed that entry before"
                     + " the put, so the value may come from rolled-back rows.",
             "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first."),
@@ -70,7 +65,6 @@ public enum CacheProblem implements Problem {
     EVICTION_BEFORE_OUTCOME(
             "cache.eviction-before-outcome",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction evicts from the transaction-aware cache '%s', which no @Cacheable method uses. The entry is removed"
                     + " at once, and a rollback does not restore it.",
             "If it cannot be loaded again, call evictIfPresent in an after-commit callback."),
@@ -79,7 +73,6 @@ public enum CacheProblem implements Problem {
     CLEARED_BY_ROUTINE(
             "cache.cleared-by-routine",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction clears the JPA second-level cache, because it calls a database routine that may write any table.",
             "If the routine only reads, declare it STABLE on PostgreSQL. On MySQL and MariaDB, declare it READS SQL DATA, and grant"
                     + " EXECUTE on the database."),
@@ -88,7 +81,6 @@ public enum CacheProblem implements Problem {
     NOT_STORED_AFTER_WRITE(
             "cache.not-stored-after-write",
             NEVER_REJECTED,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction stores nothing in the JPA second-level cache after a write, so its lookups are repeated.",
             "Load the entities before the first write, or cache data that never changes as READ_ONLY."),
 
@@ -96,7 +88,6 @@ public enum CacheProblem implements Problem {
     PUT_BEFORE_OUTCOME(
             "cache.put-before-outcome",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache can"
                     + " keep the older value.",
             "For values that mirror database rows, use @CacheEvict instead of @CachePut."),
@@ -105,7 +96,6 @@ public enum CacheProblem implements Problem {
     TOO_MANY_ENTRIES(
             "cache.too-many-entries",
             WARN,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction changes more than %s cache entries. Further entries are not corrected when it ends; their caches"
                     + " are cleared instead, if they can be loaded again.",
             "Split the transaction."),
@@ -117,7 +107,6 @@ public enum CacheProblem implements Problem {
     UNKNOWN_OUTCOME(
             "cache.unknown-outcome",
             NEVER_REJECTED,
-            "txn.autoconfigure.cache.CacheChanges",
             "A distributed transaction has cached values, but this service cannot determine its outcome. They stay after a rollback, and a"
                     + " transaction-aware cache does not store them.",
             "Use @CacheEvict, or create table distlock_txn_branch, in which a called service records the outcome."),
@@ -129,7 +118,6 @@ public enum CacheProblem implements Problem {
     UNCOMMITTED_ENTITIES(
             "cache.uncommitted-entities",
             WARN,
-            "txn.autoconfigure.cache.SecondLevelCaches",
             "A distributed transaction writes in an application with a JPA second-level cache, which follows local commits. Until the"
                     + " outcome, other requests can read uncommitted entities from it, and store them although they are rolled back.",
             "Do not cache data that distributed transactions change."),
@@ -141,7 +129,6 @@ public enum CacheProblem implements Problem {
     MYBATIS_PLUGIN(
             "cache.mybatis-plugin",
             WARN,
-            "txn.autoconfigure.cache.MyBatisCaches",
             "MyBatis second-level caches do not follow the outcome of distributed transactions. A plugin has replaced the executor.",
             "Use Plugin.wrap in that plugin, or do not cache data that distributed transactions change."),
 
@@ -152,7 +139,6 @@ public enum CacheProblem implements Problem {
     UNTRACKED_MANAGER(
             "cache.untracked-manager",
             WARN,
-            "txn.autoconfigure.cache.CacheManagerProxies",
             "Programmatic use of %s does not follow the outcome of distributed transactions, because %s.",
             "Use cache annotations there, or evict in an after-completion callback."),
 
@@ -160,7 +146,6 @@ public enum CacheProblem implements Problem {
     IN_FIELD(
             "cache.in-field",
             WARN,
-            "txn.autoconfigure.cache.CachePostProcessor",
             "Bean '%s' keeps a Cache in a field. If it uses that cache in a distributed transaction, its entries do not follow the outcome"
                     + " and can be outdated.",
             "Call CacheManager.getCache for each use, or use the cache annotations.");
@@ -168,8 +153,8 @@ public enum CacheProblem implements Problem {
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    CacheProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    CacheProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

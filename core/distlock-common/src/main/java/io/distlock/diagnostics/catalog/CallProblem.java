@@ -2,12 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.RECURRING;
-import static io.distlock.diagnostics.DefaultAction.REJECT;
-import static io.distlock.diagnostics.DefaultAction.REJECTED_BY_ID;
-import static io.distlock.diagnostics.DefaultAction.SERVICES;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
-import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -19,8 +14,7 @@ public enum CallProblem implements Problem {
     /** A listed service is called at another address than its configured one. The call does not join, and stays after a rollback. */
     OTHER_ADDRESS(
             "calls.other-address",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s' at an address that is not its configured one, so a rollback does not undo that call.",
             "Set distlock.txn.http.targets.%s.url to the address that the client uses. If that is intended, make the call in a method with"
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
@@ -31,8 +25,7 @@ public enum CallProblem implements Problem {
      */
     MISSPELLED_SERVICE(
             "calls.misspelled-service",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
             "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services. Otherwise,"
                     + " add '%s' there or to distlock.txn.independent-services."),
@@ -40,8 +33,7 @@ public enum CallProblem implements Problem {
     /** A transaction calls a service by name that is in neither list of services. The call does not join, and stays after a rollback. */
     UNLISTED_SERVICE(
             "calls.unlisted-service",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
             "Add it to distlock.txn.services (or distlock.txn.http.services). If its work must not roll back, as in an ID, token or"
                     + " permission service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
@@ -51,8 +43,7 @@ public enum CallProblem implements Problem {
     /** The interceptors of a {@code RestTemplate} were removed after startup. Its calls do not join, and stay after a rollback. */
     INTERCEPTOR_REMOVED(
             "calls.interceptor-removed",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s' through a RestTemplate whose interceptors were removed, so a rollback does not undo that"
                     + " call.",
             "Do not call setInterceptors with an empty list after startup."),
@@ -60,8 +51,7 @@ public enum CallProblem implements Problem {
     /** A participant is called through a client that does not propagate transactions. The call stays after a rollback. */
     UNCOVERED_CLIENT(
             "calls.uncovered-client",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s' through %s, so a rollback does not undo that call.",
             "List the services in distlock.txn.http.services to propagate transactions through every client."),
 
@@ -72,7 +62,6 @@ public enum CallProblem implements Problem {
     CLIENT_FACTORY(
             "calls.client-factory",
             WARN,
-            "txn.autoconfigure.http.PropagationPolicy",
             "FactoryBean '%s' is injected into %s. A client that they obtain with getObject() does not propagate transactions, unless it"
                     + " was built from a builder bean.",
             "If it calls a listed service, inject the client instead of its factory."),
@@ -81,7 +70,6 @@ public enum CallProblem implements Problem {
     SENTINEL_FALLBACK(
             "calls.sentinel-fallback",
             WARN,
-            "txn.autoconfigure.http.PropagationPolicy",
             "Sentinel blocks Feign calls before they join a transaction. If the client has a fallback, the transaction commits without"
                     + " the call.",
             "Name the services in @DistributedTransaction(writesTo = ...), and then add this problem to distlock.diagnostics.ignore. With"
@@ -91,8 +79,7 @@ public enum CallProblem implements Problem {
     /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call does not belong to the caller's transaction. */
     TRANSACTION_ON_BREAKER_THREAD(
             "calls.transaction-on-breaker-thread",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.http.PropagationPolicy",
+            REJECTED,
             "Transaction '%s' calls service '%s' from a separate transaction that began on a circuit breaker's thread, so a rollback does"
                     + " not undo that call.",
             "Put only the remote call inside the circuit breaker, or set"
@@ -102,7 +89,6 @@ public enum CallProblem implements Problem {
     CHAINED_REQUEST(
             "calls.chained-request",
             WARN,
-            "txn.autoconfigure.http.PropagationPolicy",
             "Transaction '%s' calls service '%s' with a WebClient request that was built inside an operator, such as flatMap or"
                     + " onErrorResume, so a rollback does not undo that call.",
             "Build the request before the operator, or block() between the calls."),
@@ -111,7 +97,6 @@ public enum CallProblem implements Problem {
     UNLISTED_ADDRESS(
             "calls.unlisted-address",
             WARN,
-            "txn.autoconfigure.http.PropagationPolicy",
             "Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that call.",
             "If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
                     + " distlock.txn.http.targets.<name>.url to this address. If its work must not roll back, as in an ID, token or permission"
@@ -122,7 +107,6 @@ public enum CallProblem implements Problem {
     NOT_ENABLED(
             "calls.not-enabled",
             WARN,
-            "txn.autoconfigure.IncompleteSettings",
             "%s is set, but distlock.txn.http.enabled is not, so a rollback does not undo calls to other services.",
             "Set it to true, or to false if that is intended."),
 
@@ -130,7 +114,6 @@ public enum CallProblem implements Problem {
     MISSING_MODULE(
             "calls.missing-module",
             WARN,
-            "txn.autoconfigure.IncompleteSettings",
             "txn-remote is not on the class path, so a rollback does not undo calls to other services.",
             "Depend on txn-spring-boot-starter or txn-jdbc-spring-boot-starter, with their transitive dependencies."),
 
@@ -138,7 +121,6 @@ public enum CallProblem implements Problem {
     DUBBO_WITHOUT_MODULE(
             "calls.dubbo-without-module",
             WARN,
-            "txn.autoconfigure.advice.DubboReferenceCheck",
             "The Dubbo calls of this application do not join distributed transactions, so a rollback does not undo them.",
             "Add io.distlock:txn-dubbo and distlock.txn.services to the providers, and then to their consumers."),
 
@@ -149,7 +131,6 @@ public enum CallProblem implements Problem {
     UNREACHABLE_LOG(
             "calls.unreachable-log",
             WARN,
-            "txn.autoconfigure.http.LogServerCheck",
             "This instance has no HTTP or gRPC server, so the services that it calls cannot query its decision log. If it crashes during"
                     + " a transaction, their rows can stay locked, even after its restart.",
             "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
@@ -159,7 +140,6 @@ public enum CallProblem implements Problem {
     SERVICE_WITHOUT_DISTLOCK(
             "calls.service-without-distlock",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.http.BranchCaller",
             "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it. %s",
             "Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both, check"
                     + " distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway."),
@@ -168,7 +148,6 @@ public enum CallProblem implements Problem {
     TRANSACTION_REQUIRED(
             "calls.transaction-required",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.http.BranchCaller",
             "Service '%s' was called without a transaction, although distlock.txn.http.targets.%s.require-transaction is true.",
             "To pass one to another thread, use TransactionCoordinator.propagating(executor)"),
 
@@ -179,7 +158,6 @@ public enum CallProblem implements Problem {
     BUILDER_TYPE(
             "calls.builder-type",
             WARN,
-            "txn.autoconfigure.http.DeclaredBeans",
             "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
                     + " another address. They also ignore the settings of their target.",
             "Declare the bean's type as %s<?>."),
@@ -191,7 +169,6 @@ public enum CallProblem implements Problem {
     REDIRECTS(
             "calls.redirects",
             WARN,
-            "txn.autoconfigure.http.DeclaredBeans",
             "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
                     + " another address.",
             "Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and that no customizer enables"
@@ -204,7 +181,6 @@ public enum CallProblem implements Problem {
     SETTINGS_REJECTED(
             "calls.settings-rejected",
             WARN,
-            "txn.autoconfigure.http.CallTransports",
             "The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These calls may follow"
                     + " redirects, and ignore the target's ssl-bundle and connect-timeout.",
             "Use one of Spring Boot's builders, such as jdk(), or disable redirects and set a read timeout in your own."),
@@ -216,7 +192,6 @@ public enum CallProblem implements Problem {
     PLAIN_TEXT(
             "calls.plain-text",
             WARN,
-            "txn.autoconfigure.http.PlainTextWarning",
             "Transactions go to %s without TLS, so calls can be modified in transit.",
             "Enable TLS for their URLs, registered instances or gRPC channels, or set distlock.txn.http.encrypted-network=true if the"
                     + " network encrypts traffic"),
@@ -224,8 +199,7 @@ public enum CallProblem implements Problem {
     /** A circuit breaker factory is final, or runs in a native image. Its threads and fallbacks bypass distributed transactions. */
     BREAKER_FACTORY(
             "calls.breaker-factory",
-            STRICT,
-            "txn.autoconfigure.http.breaker.BreakerFactories",
+            WARN,
             "Circuit breaker factory '%s' cannot be proxied, so its threads and fallbacks bypass distributed transactions.",
             "Do not use its breakers for calls to participating services."),
 
@@ -236,7 +210,6 @@ public enum CallProblem implements Problem {
     JETTY_THREADS(
             "calls.jetty-threads",
             WARN,
-            "txn.autoconfigure.http.servlet.JettyThreadsWarning",
             "Phase-two commands and log queries share Jetty's request threads, whose limit can also apply to virtual threads. If all of"
                     + " them wait for the rows of a prepared branch, the command that releases those rows cannot run.",
             "Set server.jetty.threads.max (200 by default) above the highest number of concurrent requests, or use Tomcat."),
@@ -245,7 +218,6 @@ public enum CallProblem implements Problem {
     GRPC_CERTIFICATES(
             "calls.grpc-certificates",
             NEVER_REJECTED,
-            "txn.autoconfigure.grpc.GrpcBranchAutoConfiguration",
             "SSL bundle '%s' was updated. Phase-two commands use it, but the application's existing gRPC channels to '%s' keep the former"
                     + " certificates.",
             "Create those channels again, or restart the application before the certificates expire."),
@@ -257,7 +229,6 @@ public enum CallProblem implements Problem {
     REPEATED_BY_OLDER_RELEASE(
             "calls.repeated-by-older-release",
             WARN,
-            "txn.autoconfigure.database.SiblingGuard",
             "Transaction %s calls this service more than once. Each call is a separate XA branch in '%s': it does not see the writes of"
                     + " the others and cannot change the same rows.",
             "Combine calls that depend on each other"),
@@ -269,7 +240,6 @@ public enum CallProblem implements Problem {
     POOL_HELD_BY_EARLIER_CALLS(
             "calls.pool-held-by-earlier-calls",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.database.SiblingGuard",
             "Earlier calls of transaction %s hold all %s connections of '%s', because this database keeps a prepared branch on its"
                     + " connection.",
             "Combine the calls, or raise spring.datasource.hikari.maximum-pool-size"),
@@ -281,7 +251,6 @@ public enum CallProblem implements Problem {
     POOL_EXHAUSTED(
             "calls.pool-exhausted",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.database.FirstCallLimit",
             "No connection of '%s' became available within %s ms: %s calls of other transactions are using the pool.",
             "Limit the concurrency of the initiator, shorten the work, or raise spring.datasource.hikari.maximum-pool-size"),
 
@@ -289,7 +258,6 @@ public enum CallProblem implements Problem {
     LOCK_HELD_BY_EARLIER_CALL(
             "calls.lock-held-by-earlier-call",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.incoming.CallCompletion",
             "Lock '%s' is busy and may be held by an earlier call of the same transaction, %s. A lock is not reentrant across calls,"
                     + " because they cannot see each other's writes.",
             "Combine them into one call"),
@@ -303,24 +271,21 @@ public enum CallProblem implements Problem {
      */
     UNRECORDED_OUTCOME(
             "calls.unrecorded-outcome",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.incoming.CallCompletion",
+            REJECTED,
             "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome.",
             "%s"),
 
     /** The branches that would record the outcome of an incoming call have voted read-only. Its callbacks get {@code STATUS_UNKNOWN}. */
     OUTCOME_OF_READ_ONLY_BRANCHES(
             "calls.outcome-of-read-only-branches",
-            RECURRING,
-            "txn.autoconfigure.incoming.CallCompletion",
+            NEVER_REJECTED,
             "The callbacks of %s get STATUS_UNKNOWN, because the branches that would record its outcome voted read-only.",
             "Call a @TccParticipant or send a message in the same request"),
 
     /** A participant of an incoming call does not implement {@code status}. The call's callbacks get {@code STATUS_UNKNOWN}. */
     PARTICIPANT_WITHOUT_STATUS(
             "calls.participant-without-status",
-            RECURRING,
-            "txn.autoconfigure.incoming.CallCompletion",
+            NEVER_REJECTED,
             "The participant of %s does not report its outcome, which after-commit callbacks need.",
             "Implement status()"),
 
@@ -331,7 +296,6 @@ public enum CallProblem implements Problem {
     SEPARATE_TRANSACTION(
             "calls.separate-transaction",
             WARN,
-            "txn.autoconfigure.incoming.CallWarnings",
             "%s runs outside the transaction of an incoming call, whose earlier @Transactional methods have not committed yet. It does not"
                     + " see their writes, cannot change the same rows, and survives a rollback.",
             "Use propagation REQUIRED if it depends on that work."),
@@ -343,7 +307,6 @@ public enum CallProblem implements Problem {
     ROUTE_OF_CALLBACK(
             "calls.route-of-callback",
             WARN,
-            "txn.autoconfigure.incoming.CallWarnings",
             "An incoming call has transaction callbacks, and the application has a routing DataSource. They run after the handler has"
                     + " returned or on another thread, without the route of the method that registered them.",
             "If a callback uses the database, pass the routing key in its event and select the route there."),
@@ -355,7 +318,6 @@ public enum CallProblem implements Problem {
     ROUTE_WITHOUT_TRANSACTION(
             "calls.route-without-transaction",
             WARN,
-            "txn.autoconfigure.incoming.CallWarnings",
             "An incoming call used the routing DataSource %s outside any @Transactional method. Such statements share the first"
                     + " connection, even if the route changes.",
             "Put the work for each route in a @Transactional method."),
@@ -366,8 +328,7 @@ public enum CallProblem implements Problem {
      */
     DEPENDENT(
             "calls.dependent",
-            SERVICES,
-            "txn.autoconfigure.incoming.DependentCalls",
+            REJECTED,
             "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
                     + " do not depend on each other."),
@@ -379,7 +340,6 @@ public enum CallProblem implements Problem {
     POSSIBLY_DEPENDENT(
             "calls.possibly-dependent",
             WARN,
-            "txn.autoconfigure.incoming.DependentCalls",
             "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
                     + " do not depend on each other."),
@@ -390,8 +350,7 @@ public enum CallProblem implements Problem {
      */
     MISSING_WRITE(
             "calls.missing-write",
-            REJECT,
-            "txn.autoconfigure.interceptor.RequiredWritesAdvisor",
+            REJECTED,
             "Transaction '%s' lacks a write that writesTo requires, in %s. A call that escaped the transaction may have committed by itself.",
             "Check for a fallback, a caught error, an early return, another thread, REQUIRES_NEW, a client that Spring did not build, and a pool that does not"
                     + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
@@ -400,7 +359,6 @@ public enum CallProblem implements Problem {
     UNCHECKED_WRITES(
             "calls.unchecked-writes",
             WARN,
-            "txn.autoconfigure.interceptor.RequiredWritesAdvisor",
             "writesTo on %s has no effect, because transactions do not propagate to other services.",
             "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
 
@@ -408,7 +366,6 @@ public enum CallProblem implements Problem {
     MAPPED_FAILURE(
             "calls.mapped-failure",
             WARN,
-            "txn.dubbo.BranchProviderFilter",
             "'%s' threw an exception that a filter mapped to a result. Its statements without an update count, and the writes of the services that it had called, can still commit.",
             "Check the result and throw in the consumer. Rejecting this problem also rolls back if these changed no row."),
 
@@ -419,8 +376,7 @@ public enum CallProblem implements Problem {
      */
     UNDONE_WORK(
             "calls.undone-work",
-            REJECTED_BY_ID,
-            "txn.autoconfigure.incoming.DependentCalls",
+            WARN,
             "A distributed transaction committed without the work of %s, which was rolled back there although the call reported success.",
             "If that is a failure, let the exception leave the handler, or check the response and throw in the caller.",
             "A distributed transaction cannot commit without the work of %s, which was rolled back there although the call reported success."),
@@ -433,7 +389,6 @@ public enum CallProblem implements Problem {
     ASYNCHRONOUS_HANDLER(
             "calls.asynchronous-handler",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.http.servlet.BlockingRequest",
             "A call of a distributed transaction cannot be completed on another thread, as happens when a handler returns a Callable,"
                     + " CompletionStage, DeferredResult or reactive type: its branch belongs to this one",
             ""),
@@ -444,8 +399,7 @@ public enum CallProblem implements Problem {
      */
     HANDLER_ON_OTHER_THREAD(
             "calls.handler-on-other-thread",
-            WARN,
-            "txn.autoconfigure.http.reactive.BranchWebFilter",
+            NEVER_REJECTED,
             "The handler of %s completed on another thread, and did no work in its distributed transaction. A rollback does not undo writes on"
                     + " other threads or through R2DBC.",
             "If it writes, call JDBC or JPA directly, in a handler with plain arguments and a plain result. To keep other requests off the event loop,"
@@ -460,7 +414,6 @@ public enum CallProblem implements Problem {
     RESPONSE_TOO_LARGE(
             "calls.response-too-large",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.http.servlet.BufferedResponse",
             "The response of a call of a distributed transaction is longer than the %s bytes of distlock.txn.http.server.max-response-size",
             ""),
 
@@ -471,7 +424,6 @@ public enum CallProblem implements Problem {
     MISSPELLED_TARGET(
             "calls.misspelled-target",
             WARN,
-            "txn.autoconfigure.http.TargetSpellingCheck",
             "distlock.txn.http.targets.%s defines another service than the listed '%s', which rejects calls under that name with 401.",
             "Use the listed name. In environment variables, write its dashes as underscores: DISTLOCK_TXN_HTTP_TARGETS_%s_URL."),
 
@@ -482,23 +434,32 @@ public enum CallProblem implements Problem {
     HIDDEN_ROLLBACK(
             "calls.hidden-rollback",
             NEVER_REJECTED,
-            "txn.autoconfigure.incoming.IncomingTransaction",
             "%s votes to roll back branch %s: %s.",
             "Its status reports success, which is expected only if %s returns business errors that way.");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    CallProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this(id, action, logger, text, remedy, text);
+    CallProblem(String id, DefaultAction action, String text, String remedy) {
+        this(id, action, text, remedy, text);
     }
 
-    CallProblem(String id, DefaultAction action, String logger, String text, String remedy, String rejectedText) {
-        this.definition = new Definition(id, action, logger, text, remedy, rejectedText);
+    CallProblem(String id, DefaultAction action, String text, String remedy, String rejectedText) {
+        this.definition = new Definition(id, action, text, remedy, rejectedText);
     }
 
     @Override
     public Definition definition() {
         return definition;
+    }
+
+    @Override
+    public boolean isLoggedEachTime() {
+        return this == OUTCOME_OF_READ_ONLY_BRANCHES || this == PARTICIPANT_WITHOUT_STATUS;
+    }
+
+    @Override
+    public boolean isRequested() {
+        return this == MISSING_WRITE;
     }
 }

@@ -2,7 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -20,8 +20,7 @@ public enum ConfigProblem implements Problem {
      */
     UNKNOWN_PROPERTY(
             "config.unknown-property",
-            STRICT,
-            "spring.settings.UnknownPropertyCheck",
+            REJECTED,
             "%s",
             "Correct the name, add the starter that defines it, or move your own properties to another prefix."),
 
@@ -30,7 +29,7 @@ public enum ConfigProblem implements Problem {
      *
      * <p>Add the unit, as in {@code 500ms} or {@code 500s}.
      */
-    DURATION_WITHOUT_UNIT("config.duration-without-unit", WARN, "spring.settings.DurationBindHandler", "%s", ""),
+    DURATION_WITHOUT_UNIT("config.duration-without-unit", WARN, "%s", ""),
 
     /**
      * A starter brings Spring Data Redis, Lettuce, HikariCP or Jackson 3, which Spring Boot then prefers. The application's caches, health
@@ -39,7 +38,6 @@ public enum ConfigProblem implements Problem {
     STARTER_CHANGES_DEFAULT(
             "config.starter-changes-default",
             WARN,
-            "spring.StarterDependencyCheck",
             "%s",
             "To keep %s, set %s. If the current behavior is intended, set the property to %s."),
 
@@ -50,7 +48,6 @@ public enum ConfigProblem implements Problem {
     CLIENT_JSON_LIBRARY(
             "config.client-json-library",
             WARN,
-            "spring.StarterDependencyCheck",
             "The transaction starter includes Jackson 3, so the HTTP clients created in %s use it instead of the application's JSON"
                     + " library. It ignores annotations such as Jackson 2's @JsonNaming and Gson's @SerializedName, so fields can be renamed or read"
                     + " as null.",
@@ -64,7 +61,6 @@ public enum ConfigProblem implements Problem {
     SKIPPED_REPOSITORY(
             "config.skipped-repository",
             NEVER_REJECTED,
-            "spring.StarterDependencyCheck",
             "The lock starter includes Spring Data Redis, which may be why %s is missing.",
             "With several modules, Spring Data skips a repository unless its entity has the annotation of its store. Add that annotation,"
                     + " such as @Table or @Document."),
@@ -76,7 +72,6 @@ public enum ConfigProblem implements Problem {
     EARLY_TABLE_USE(
             "config.early-table-use",
             WARN,
-            "spring.jdbc.DatabaseInitializers",
             "distlock uses its tables before database initializer '%s' has run, because the initializer depends on a bean that is still"
                     + " being created.",
             "If it creates these tables, move the first lock or transaction to an ApplicationRunner."),
@@ -86,7 +81,7 @@ public enum ConfigProblem implements Problem {
      *
      * <p>Define your own registry, use {@code LockManager}, or upgrade to Spring Boot 4.
      */
-    LOCK_REGISTRY_UNSUPPORTED("config.lock-registry-unsupported", WARN, "boot3.UnsupportedFeatures", "%s", "%s"),
+    LOCK_REGISTRY_UNSUPPORTED("config.lock-registry-unsupported", WARN, "%s", "%s"),
 
     /**
      * The application uses a feature that is on at run time, but was off during ahead-of-time processing. Its methods would run without their
@@ -95,7 +90,6 @@ public enum ConfigProblem implements Problem {
     AOT_FEATURE_MISSING(
             "config.aot-feature-missing",
             ALWAYS_REJECTED,
-            "spring.settings.BuildTimeSettings",
             "These features are on, but their beans are missing because they were off during ahead-of-time processing: %s.",
             "Build the application with the same settings, or start it without spring.aot.enabled. If it does not need a feature, turn"
                     + " that off at run time too."),
@@ -104,7 +98,6 @@ public enum ConfigProblem implements Problem {
     AOT_SETTING_IGNORED(
             "config.aot-setting-ignored",
             WARN,
-            "spring.settings.BuildTimeSettings",
             "The setting for %s was %s during ahead-of-time processing, and changing it at run time does not change the beans.",
             "Build and run the application with the same settings."),
 
@@ -116,7 +109,6 @@ public enum ConfigProblem implements Problem {
     UNKNOWN_PROBLEM(
             "config.unknown-problem",
             WARN,
-            "spring.settings.ProblemIdCheck",
             "distlock.diagnostics.%s contains '%s', which is not a known problem and has no effect.",
             "The nearest ID is %s."),
 
@@ -124,7 +116,6 @@ public enum ConfigProblem implements Problem {
     LIBRARY_INTERNALS(
             "config.library-internals",
             NEVER_REJECTED,
-            "spring.LibraryInternals",
             "This version of %s lacks %s, which distlock needs to %s.",
             "Upgrade distlock, or use a version of the library that has this member."),
 
@@ -135,7 +126,6 @@ public enum ConfigProblem implements Problem {
     CURATOR_VERSIONS(
             "config.curator-versions",
             NEVER_REJECTED,
-            "spring.StarterDependencyCheck",
             "%s, so no library can create a Curator client.",
             "Set one version for all org.apache.curator artifacts in dependencyManagement, or use a starter without Curator, such as"
                     + " distlock-redis-spring-boot-starter or txn-jdbc-spring-boot-starter."),
@@ -147,7 +137,6 @@ public enum ConfigProblem implements Problem {
     CURATOR_IN_PARENT(
             "config.curator-in-parent",
             WARN,
-            "spring.StarterDependencyCheck",
             "The CuratorFramework bean of a parent context is not used, so ZooKeeper is not the default of %s.",
             "Set that property to the same value on all instances. For ZooKeeper, also set %s."),
 
@@ -158,7 +147,6 @@ public enum ConfigProblem implements Problem {
     OLD_REDIS_PROPERTY(
             "config.old-redis-property",
             WARN,
-            "lock.autoconfigure.redis.RedisLockStoreFactory",
             "Spring Boot ignores %s, so locks use Redis on localhost, and instances on different hosts can hold the same lock.",
             "Move the connection properties from spring.redis to spring.data.redis."),
 
@@ -169,23 +157,28 @@ public enum ConfigProblem implements Problem {
     PINNING_DRIVER(
             "config.pinning-driver",
             WARN,
-            "txn.autoconfigure.VirtualThreads",
             "MySQL Connector/J %s pins virtual threads on JDK %s, so calls that wait for a row can block the commit that releases it.",
             "Use Connector/J 9 or later, JDK 24 or later, or spring.threads.virtual.enabled=false."),
+
+    /** The application sets {@code distlock.strict} to false. Problems that lose updates or split transactions only log a warning. */
+    NOT_STRICT(
+            "config.not-strict",
+            NEVER_REJECTED,
+            "distlock.strict is false, so problems that lose updates or split transactions only log a warning.",
+            "Remove the property, and list the problems that you accept in distlock.diagnostics.warn."),
 
     /** An entry of {@code distlock.diagnostics} selects an action that its problem cannot have. It has no effect. */
     FIXED_ACTION(
             "config.fixed-action",
             WARN,
-            "spring.settings.ProblemIdCheck",
             "distlock.diagnostics.%s has no effect on %s, which %s.",
             "Remove that entry.");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    ConfigProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    ConfigProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

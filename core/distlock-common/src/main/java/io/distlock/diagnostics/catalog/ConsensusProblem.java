@@ -12,7 +12,6 @@ public enum ConsensusProblem implements Problem {
     OPEN_ZOOKEEPER(
             "consensus.open-zookeeper",
             WARN,
-            "consensus.autoconfigure.zookeeper.ZooKeeperAcceptorNodeFactory",
             "Every client that reaches ZooKeeper at %s can change registers:",
             "set username and password of the node"),
 
@@ -23,7 +22,6 @@ public enum ConsensusProblem implements Problem {
     FSYNC_SUSPENDED(
             "consensus.fsync-suspended",
             WARN,
-            "consensus.redis.RewriteCheck",
             "Redis %s has no-appendfsync-on-rewrite yes, so it responds before writes are on disk during a rewrite or snapshot."
                     + " A power loss can then undo a consensus decision.",
             "Set no-appendfsync-on-rewrite no, also in its configuration file");
@@ -31,8 +29,8 @@ public enum ConsensusProblem implements Problem {
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    ConsensusProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    ConsensusProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

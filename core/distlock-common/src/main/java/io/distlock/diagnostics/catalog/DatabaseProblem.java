@@ -2,7 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -14,8 +14,7 @@ public enum DatabaseProblem implements Problem {
     /** MariaDB's driver has {@code transactionReplay=true} with XA. If the response to a commit is lost, the work is applied twice. */
     TRANSACTION_REPLAY(
             "database.transaction-replay",
-            STRICT,
-            "txn.autoconfigure.database.MySqlXa",
+            REJECTED,
             "XA data source '%s' has transactionReplay=true: if the response to XA COMMIT is lost, the driver applies the work twice.",
             "Remove transactionReplay from its URL or driver properties."),
 
@@ -26,7 +25,6 @@ public enum DatabaseProblem implements Problem {
     UNFLUSHED_COMMITS(
             "database.unflushed-commits",
             NEVER_REJECTED,
-            "txn.autoconfigure.database.MySqlXa",
             "The database behind '%s' acknowledges commits before flushing them (%s), so a crash of its machine can split transactions.",
             "Set innodb_flush_log_at_trx_commit and sync_binlog to 1."),
 
@@ -36,12 +34,7 @@ public enum DatabaseProblem implements Problem {
      *
      * <p>On PostgreSQL, set {@code max_prepared_transactions} to the number of branches that can be prepared at once, such as 200, and restart the server.
      */
-    CANNOT_PREPARE(
-            "database.cannot-prepare",
-            STRICT,
-            "txn.autoconfigure.database.XaServerChecks",
-            "Calls from other services' transactions will fail: %s.",
-            "%s"),
+    CANNOT_PREPARE("database.cannot-prepare", WARN, "Calls from other services' transactions will fail: %s.", "%s"),
 
     /**
      * PostgreSQL has reached {@code max_prepared_transactions}, and the transaction rolls back. A prepared branch holds no connection, so only
@@ -50,7 +43,6 @@ public enum DatabaseProblem implements Problem {
     TOO_MANY_PREPARED(
             "database.too-many-prepared",
             ALWAYS_REJECTED,
-            "txn.xa.PostgresXaResource",
             "%s",
             "Set max_prepared_transactions to at least the concurrent transactions times their branches on this server, or limit the"
                     + " initiator's concurrency with Spring's @ConcurrencyLimit or a Resilience4j bulkhead"),
@@ -61,8 +53,7 @@ public enum DatabaseProblem implements Problem {
      */
     VARIABLE_LOG(
             "database.variable-log",
-            STRICT,
-            "txn.autoconfigure.jdbc.LogDataSources",
+            WARN,
             "The decision log 'jdbc' uses DataSource '%s', which %s. Transactions can only be recovered if background threads of all"
                     + " instances always get the same database.",
             "Set distlock.txn.log.jdbc.data-source to a singleton DataSource for one database."),
@@ -70,8 +61,7 @@ public enum DatabaseProblem implements Problem {
     /** A service log cannot reserve connections of its own. An exhausted pool delays recovery in other services. */
     SHARED_LOG_POOL(
             "database.shared-log-pool",
-            STRICT,
-            "txn.autoconfigure.jdbc.LogDataSources",
+            WARN,
             "The decision log shares the application's connections, so an exhausted pool delays recovery in other services.",
             "Use a singleton HikariCP or Druid pool, or set distlock.txn.log.jdbc.url."),
 
@@ -83,7 +73,6 @@ public enum DatabaseProblem implements Problem {
     SINGLE_CONNECTION(
             "database.single-connection",
             WARN,
-            "txn.autoconfigure.database.JoinedWorkLimit",
             "The pool of %s has one connection: a participant cannot work in it alongside local work",
             ""),
 
@@ -91,7 +80,6 @@ public enum DatabaseProblem implements Problem {
     POOL_EXHAUSTED(
             "database.pool-exhausted",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.database.JoinedWorkLimit",
             "Too much local work in distributed transactions: none of it ended within %s ms, and the rest of the pool's %s connections is"
                     + " for participants and the log.",
             "Make the pool larger, or the work shorter"),
@@ -103,7 +91,6 @@ public enum DatabaseProblem implements Problem {
     CONNECTION_RELEASED_EARLY(
             "database.connection-released-early",
             NEVER_REJECTED,
-            "txn.autoconfigure.database.ReplicationCheck",
             "Transaction manager '%s' releases its connection during the commit, which hides a cancelled wait for the synchronous standby."
                     + " A failover can then split a transaction.",
             "Set hibernate.connection.handling_mode to DELAYED_ACQUISITION_AND_HOLD, which is Spring's default"),
@@ -111,8 +98,7 @@ public enum DatabaseProblem implements Problem {
     /** The ZooKeeper log has a connect string, and the application has a {@code CuratorFramework} bean. The log uses the bean's servers. */
     UNUSED_CONNECT_STRING(
             "database.unused-connect-string",
-            STRICT,
-            "txn.autoconfigure.zookeeper.ZooKeeperDecisionLogFactory",
+            REJECTED,
             "distlock.txn.log.zookeeper.connect-string has no effect: the log uses the CuratorFramework bean '%s'.",
             "Remove the property or the bean."),
 
@@ -120,15 +106,14 @@ public enum DatabaseProblem implements Problem {
     OPEN_ZOOKEEPER(
             "database.open-zookeeper",
             WARN,
-            "txn.autoconfigure.zookeeper.ZooKeeperDecisionLogFactory",
             "Every client that reaches ZooKeeper at %s can change decisions:",
             "set distlock.txn.log.zookeeper.auth.credentials");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    DatabaseProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    DatabaseProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -14,8 +14,7 @@ public enum IdempotencyProblem implements Problem {
     /** The principal has no stable name. A repeated call of the same user is rejected as that of another. */
     UNNAMED_PRINCIPAL(
             "idempotency.unnamed-principal",
-            STRICT,
-            "txn.autoconfigure.idempotency.CurrentPrincipal",
+            REJECTED,
             "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name.",
             "Let it implement AuthenticatedPrincipal or UserDetails."),
 
@@ -26,7 +25,6 @@ public enum IdempotencyProblem implements Problem {
     UNSTABLE_PRINCIPAL(
             "idempotency.unstable-principal",
             WARN,
-            "txn.autoconfigure.idempotency.CurrentPrincipal",
             "@Idempotent cannot tell users apart reliably, because %s.",
             "Give the principal a name of its own, for example through AuthenticatedPrincipal or the sub claim, or pass a Principal argument."),
 
@@ -37,7 +35,6 @@ public enum IdempotencyProblem implements Problem {
     WEBFLUX_PRINCIPAL(
             "idempotency.webflux-principal",
             NEVER_REJECTED,
-            "txn.autoconfigure.idempotency.ReactivePrincipalCheck",
             "The @Idempotent handler '%s' cannot identify its user on WebFlux, so users who send the same key and arguments share one result.",
             "Add a Principal parameter, or add the user to the key. Either change affects repeats of earlier requests."),
 
@@ -48,7 +45,6 @@ public enum IdempotencyProblem implements Problem {
     CHECKED_EXCEPTION(
             "idempotency.checked-exception",
             WARN,
-            "txn.autoconfigure.idempotency.CommittedFailureCheck",
             "The @Idempotent method '%s' declares %s, which commits its transaction and uses up the key.",
             "Use @Transactional(rollbackFor = Exception.class)."),
 
@@ -56,7 +52,6 @@ public enum IdempotencyProblem implements Problem {
     COMMITTED_FAILURE(
             "idempotency.committed-failure",
             WARN,
-            "txn.autoconfigure.idempotency.CommittedFailureCheck",
             "The @Idempotent method '%s' has thrown %s, which does not roll back. Its key is used up, and repeats are rejected.",
             "If such a call should be repeatable, list the exception in rollbackFor."),
 
@@ -67,7 +62,6 @@ public enum IdempotencyProblem implements Problem {
     HIDDEN_FAILURE(
             "idempotency.hidden-failure",
             WARN,
-            "txn.autoconfigure.idempotency.CommittedFailureCheck",
             "The @Idempotent method '%s' has thrown %s, but advice inside its transaction has caught it. Its key is used up, and repeats are rejected.",
             "Give that aspect an @Order that precedes the transaction's advice, such as 0."),
 
@@ -78,7 +72,6 @@ public enum IdempotencyProblem implements Problem {
     OTHER_REQUEST(
             "idempotency.other-request",
             NEVER_REJECTED,
-            "txn.autoconfigure.idempotency.RequestReader",
             "A call of '%s' was rejected, because its key was used with other arguments or by another principal.",
             "If a repeat can differ, as in a time or a count of attempts, name what must be the same in the attribute 'compare'."),
 
@@ -89,7 +82,6 @@ public enum IdempotencyProblem implements Problem {
     CHANGES_ARGUMENT(
             "idempotency.changes-argument",
             WARN,
-            "txn.autoconfigure.idempotency.RequestReader",
             "The @Idempotent method '%s' changes its argument '%s', which does not happen in a repeated call.",
             "If the caller reads a value such as a generated ID from it, return that value instead."),
 
@@ -100,23 +92,20 @@ public enum IdempotencyProblem implements Problem {
     OBJECT_KEY(
             "idempotency.object-key",
             WARN,
-            "txn.autoconfigure.idempotency.RequestReader",
             "The key of '%s' is an object, so a repeat runs again after a deployment that changes its fields.",
             "Name the parts instead, as in {#key.tenant, #key.id}. That changes the keys once."),
 
     /** Two methods have the same name in {@code @Idempotent}. Only one of them runs for each key. */
     SAME_NAME(
             "idempotency.same-name",
-            STRICT,
-            "txn.autoconfigure.idempotency.IdempotentValidator",
+            REJECTED,
             "The @Idempotent methods %s and %s have the same name '%s', so only one of them runs for each key.",
             "Give each its own name, or let both call one annotated method."),
 
     /** A try calls an {@code @Idempotent} method. Its key stays used after a cancel, so a retry skips the work. */
     IN_TRY(
             "idempotency.in-try",
-            STRICT,
-            "txn.autoconfigure.idempotency.RollbackCheck",
+            REJECTED,
             "The @Idempotent method '%s' is called by a @Try method, so its key stays used after a cancel, and a retry skips its work.",
             "Annotate the method that calls the try instead."),
 
@@ -126,8 +115,7 @@ public enum IdempotencyProblem implements Problem {
      */
     SEPARATE_TRANSACTION(
             "idempotency.separate-transaction",
-            STRICT,
-            "txn.autoconfigure.idempotency.RollbackCheck",
+            REJECTED,
             "The @Idempotent method '%s' commits in its own transaction, but the services or participants that it calls join the"
                     + " distributed one. If that rolls back, a retry skips their work.",
             "Remove REQUIRES_NEW from the method, and from its callers within the distributed transaction."),
@@ -135,8 +123,7 @@ public enum IdempotencyProblem implements Problem {
     /** A result loses or changes data when it is stored as JSON. A repeated call gets another result. */
     RESULT_CHANGED(
             "idempotency.result-changed",
-            STRICT,
-            "txn.autoconfigure.idempotency.StoredResults",
+            REJECTED,
             "A repeated call of '%s' gets another result, because %s is lost or changed in JSON.",
             "Declare its exact type, and remove Jackson annotations that shorten, mask or ignore it. Apply those to a response class that"
                     + " the caller creates."),
@@ -148,7 +135,6 @@ public enum IdempotencyProblem implements Problem {
     RESULT_INCOMPLETE(
             "idempotency.result-incomplete",
             WARN,
-            "txn.autoconfigure.idempotency.StoredResults",
             "A repeated call of '%s' gets an incomplete result, because %s is not restored from JSON.",
             "Return a record with the data that the caller needs, or make the field transient if no caller reads it."),
 
@@ -156,7 +142,6 @@ public enum IdempotencyProblem implements Problem {
     FIELD_REMOVED(
             "idempotency.field-removed",
             WARN,
-            "txn.autoconfigure.idempotency.StoredResults",
             "A repeated call of '%s' gets an incomplete result, because its class no longer reads %s.",
             "If the field was renamed, add @JsonAlias. Otherwise, let Jackson deserialize it."),
 
@@ -167,7 +152,6 @@ public enum IdempotencyProblem implements Problem {
     UNLISTED_DATABASES(
             "idempotency.unlisted-databases",
             WARN,
-            "txn.autoconfigure.idempotency.RequestStores",
             "@Idempotent methods use a routing DataSource, and expired requests are deleted only in its default database.",
             "If the methods write to others, define a DatabaseRouting bean that lists them."),
 
@@ -178,7 +162,6 @@ public enum IdempotencyProblem implements Problem {
     LAZY_ROUTING(
             "idempotency.lazy-routing",
             WARN,
-            "txn.autoconfigure.idempotency.RequestStores",
             "@Idempotent methods use a routing DataSource behind a LazyConnectionDataSourceProxy. The request is recorded first, so all"
                     + " their work uses the route of the caller.",
             "If a method selects a route, select it before the call instead."),
@@ -187,15 +170,14 @@ public enum IdempotencyProblem implements Problem {
     READ_ONLY_TRANSACTION(
             "idempotency.read-only-transaction",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.idempotency.RequestStore",
             "The @Idempotent method '%s' joins a read-only transaction, which could commit the request without its work.",
             "Remove readOnly from its caller");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    IdempotencyProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    IdempotencyProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

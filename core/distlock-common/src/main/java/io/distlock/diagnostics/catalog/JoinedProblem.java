@@ -2,8 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.RECURRING;
-import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -19,7 +18,6 @@ public enum JoinedProblem implements Problem {
     SET_AND_SET_LOCAL(
             "joined.set-and-set-local",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' changes one setting with both SET and SET LOCAL. Its connections share a session, so the local value can end"
                     + " early.",
             "Use only one of the two statements for that setting."),
@@ -28,7 +26,6 @@ public enum JoinedProblem implements Problem {
     SCHEMA_SELECTED_TWICE(
             "joined.schema-selected-twice",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' selects schemas both with SQL and with setSchema or setCatalog. Its connections share a session, so a"
                     + " statement can use the wrong schema.",
             "Select and reset the schema in only one of these ways."),
@@ -37,7 +34,6 @@ public enum JoinedProblem implements Problem {
     SESSION_STATE_WITHOUT_TRANSACTION(
             "joined.session-state-without-transaction",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' relies on session state in a method with propagation NOT_SUPPORTED. Each statement there can get another"
                     + " connection.",
             "Use REQUIRES_NEW, or @DistributedTransaction(propagation = NOT_SUPPORTED)."),
@@ -49,7 +45,6 @@ public enum JoinedProblem implements Problem {
     SESSION_STATE_SPLIT(
             "joined.session-state-split",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' uses one connection for both joined and independent work, which run in different database sessions. A"
                     + " session lock, temporary table or setting that it created with SQL applies only to one of them.",
             "Create and remove such state within one local transaction, or disable spring.jpa.open-in-view."),
@@ -58,7 +53,6 @@ public enum JoinedProblem implements Problem {
     OLD_SNAPSHOT(
             "joined.old-snapshot",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' reads table '%s' from a snapshot that may precede its own independent changes to that table.",
             "Use READ COMMITTED, or make those changes with propagation REQUIRED."),
 
@@ -66,7 +60,6 @@ public enum JoinedProblem implements Problem {
     INDEPENDENT_READ(
             "joined.independent-read",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' reads table '%s' in independent work, which cannot see the transaction's earlier changes to that table.",
             "If the work depends on them, use propagation REQUIRED or an after-commit listener."),
 
@@ -74,7 +67,6 @@ public enum JoinedProblem implements Problem {
     READ_THROUGH_OTHER_POOL(
             "joined.read-through-other-pool",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' reads table '%s' through '%s', which cannot see the changes that it made through '%s', another pool of the"
                     + " same database.",
             "Use the writing pool for reads inside distributed transactions."),
@@ -86,7 +78,6 @@ public enum JoinedProblem implements Problem {
     SECOND_CONNECTION_READ(
             "joined.second-connection-read",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' reads on a second connection of '%s', which sees the uncommitted changes of the first.",
             "To read only committed rows, use propagation REQUIRES_NEW."),
 
@@ -94,7 +85,6 @@ public enum JoinedProblem implements Problem {
     SESSION_LOCK_RELEASED(
             "joined.session-lock-released",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' releases a database lock before its changes commit, so the next holder can overwrite them.",
             "Use @DistributedLock, which is held until the outcome, or a row lock."),
 
@@ -105,7 +95,6 @@ public enum JoinedProblem implements Problem {
     HIDDEN_LOCAL_SETTING(
             "joined.hidden-local-setting",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' calls set_config with arguments that hide its name or scope. A local setting then also applies to later"
                     + " local transactions.",
             "Write the name and the scope as literals, as in set_config('app.tenant', ?, true)."),
@@ -114,7 +103,6 @@ public enum JoinedProblem implements Problem {
     LOCAL_SETTING_WITHOUT_TRANSACTION(
             "joined.local-setting-without-transaction",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' makes a local setting outside any local transaction. It then also applies to later statements.",
             "Run the statements that need it in a @Transactional method."),
 
@@ -125,7 +113,6 @@ public enum JoinedProblem implements Problem {
     TEMPORARY_TABLE(
             "joined.temporary-table",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' creates a temporary table with ON COMMIT, which keeps its rows at a local commit. Later local transactions"
                     + " see them.",
             "Delete its rows before each use."),
@@ -134,15 +121,13 @@ public enum JoinedProblem implements Problem {
     COMMITTING_SCRIPT(
             "joined.committing-script",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' runs a script that contains COMMIT, so a rollback does not undo its changes.",
             "Remove BEGIN and COMMIT from it, or run it with propagation REQUIRES_NEW."),
 
     /** The application ended the database transaction itself, and the distributed transaction then rolled back. What it had committed remains. */
     COMMITTED_EARLY(
             "joined.committed-early",
-            RECURRING,
-            "txn.xa.joined.JoinedBranch",
+            NEVER_REJECTED,
             "%s rolls back, but changes in '%s' may remain, because the application ended the database transaction earlier.",
             "Inside a distributed transaction, use neither COMMIT statements, procedures that commit, statements that commit implicitly"
                     + " such as TRUNCATE on MySQL, nor commit() of an unwrapped connection"),
@@ -151,7 +136,6 @@ public enum JoinedProblem implements Problem {
     STATEMENT_REJECTED(
             "joined.statement-rejected",
             ALWAYS_REJECTED,
-            "txn.xa.joined.JoinedBranch",
             "The database rejects this statement in %s. The usual cause is that it would commit, as DDL, TRUNCATE and procedures with"
                     + " their own transaction do, or that it uses a temporary table.",
             "Run it with REQUIRES_NEW, or outside the call: %s"),
@@ -165,7 +149,6 @@ public enum JoinedProblem implements Problem {
     UNCOMMITTED_CONNECTION(
             "joined.uncommitted-connection",
             ALWAYS_REJECTED,
-            "txn.xa.joined.JoinedBranch",
             "A connection of '%s' has changes that were neither committed nor rolled back",
             ""),
 
@@ -176,7 +159,6 @@ public enum JoinedProblem implements Problem {
     FAILED_STATEMENT(
             "joined.failed-statement",
             ALWAYS_REJECTED,
-            "txn.xa.joined.JoinedBranch",
             "A statement failed outside any local transaction, which undoes the earlier work in '%s'.",
             "To continue after such an error, run the statement in a @Transactional method: %s"),
 
@@ -189,7 +171,6 @@ public enum JoinedProblem implements Problem {
     SHARED_ROLLBACK(
             "joined.shared-rollback",
             ALWAYS_REJECTED,
-            "txn.xa.joined.JoinedBranch",
             "A local transaction of '%s' rolled back, which would also undo the work of another connection",
             ""),
 
@@ -197,7 +178,6 @@ public enum JoinedProblem implements Problem {
     SECOND_CONNECTION_COMMIT(
             "joined.second-connection-commit",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' commits on a second connection of '%s' inside a local transaction. That work joins too, so a rollback undoes"
                     + " it.",
             "If it must remain, such as the allocation of IDs, run it with propagation REQUIRES_NEW."),
@@ -206,7 +186,6 @@ public enum JoinedProblem implements Problem {
     STATEMENT_BEFORE_BRANCH(
             "joined.statement-before-branch",
             ALWAYS_REJECTED,
-            "txn.xa.joined.JoinedHandle",
             "This statement was created before %s first wrote to its database.",
             "Create it again"),
 
@@ -217,7 +196,6 @@ public enum JoinedProblem implements Problem {
     OUTDATED_ENTITY(
             "joined.outdated-entity",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' may change table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated"
                     + " entity, which can overwrite the change.",
             "Run the SQL in a @Transactional method."),
@@ -229,7 +207,6 @@ public enum JoinedProblem implements Problem {
     ENTITY_CHANGE_SURVIVES(
             "joined.entity-change-survives",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' changes a JPA entity outside any local transaction, and a later local transaction rolls back. That rollback"
                     + " does not undo the change, which commits.",
             "Add @Transactional to the method, or change entities only inside @Transactional methods."),
@@ -241,7 +218,6 @@ public enum JoinedProblem implements Problem {
     DETACHED_ENTITY(
             "joined.detached-entity",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' changes the JPA entity %s after a local transaction has detached it. That change is not stored, although"
                     + " earlier ones were.",
             "Add @Transactional to the method, or change entities only inside @Transactional methods."),
@@ -253,7 +229,6 @@ public enum JoinedProblem implements Problem {
     ROUTE_OF_PERSIST(
             "joined.route-of-persist",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' persists a JPA entity outside any local transaction, before its first statement. The entity is stored with"
                     + " the route of that statement, even if another was selected for it.",
             "Persist it in a @Transactional method."),
@@ -261,8 +236,7 @@ public enum JoinedProblem implements Problem {
     /** A method declares an isolation level after earlier work has written to the same database. It runs at the earlier level. */
     ISOLATION_IGNORED(
             "joined.isolation-ignored",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "%s does not get its isolation level, because earlier work has begun the branch of '%s'.",
             "Declare the level on a method that encloses all database work of the call, or in"
                     + " spring.datasource.hikari.transaction-isolation."),
@@ -274,7 +248,6 @@ public enum JoinedProblem implements Problem {
     BLOCKED_BY_OWN_BRANCH(
             "joined.blocked-by-own-branch",
             NEVER_REJECTED,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "%s runs outside the transaction of %s, and timed out on a row lock. The likely holder is that transaction, whose earlier work"
                     + " in '%s' has not committed yet.",
             "Use propagation REQUIRED if it changes the same rows. A TCC try cannot join, so let only the try or only its caller change"
@@ -283,8 +256,7 @@ public enum JoinedProblem implements Problem {
     /** A router selects a target that was added after startup. Its work does not join, and stays after a rollback. */
     UNKNOWN_ROUTE(
             "joined.unknown-route",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' uses a target that was added to the routing DataSource '%s' after startup, so a rollback does not undo that"
                     + " work.",
             "Give the router all of its targets when it is created, because recovery has to know every database."),
@@ -293,7 +265,6 @@ public enum JoinedProblem implements Problem {
     INSIDE_FLEX_TRANSACTION(
             "joined.inside-flex-transaction",
             WARN,
-            "txn.autoconfigure.joined.JoinedMode",
             "Distributed transaction '%s' begins inside a transaction of MyBatis-Flex, such as Db.tx. Its SQL can commit or roll back with"
                     + " that transaction, whatever its own outcome is.",
             "Begin the distributed transaction first."),
@@ -301,8 +272,7 @@ public enum JoinedProblem implements Problem {
     /** A {@code DataSource} routes to pools that distlock cannot see. Their work does not join, and stays after a rollback. */
     UNKNOWN_ROUTER(
             "joined.unknown-router",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' uses DataSource '%s', which selects one of several pools that are not beans, so a rollback does not undo"
                     + " that work.",
             "Declare the pools, or the routing DataSource inside the wrapper, as beans. With MyBatis-Flex, declare every pool, a @Primary"
@@ -311,16 +281,14 @@ public enum JoinedProblem implements Problem {
     /** A {@code @DSTransactional} method runs in a distributed transaction. It commits its own connections, so its work stays after a rollback. */
     DS_TRANSACTIONAL(
             "joined.ds-transactional",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' uses the routing DataSource '%s' in a @DSTransactional method, so a rollback does not undo that work.",
             "Remove @DSTransactional there, because the distributed transaction already spans the databases."),
 
     /** A joined database is used inside a transaction of an exempt one, to write or after earlier writes. That work does not join. */
     INSIDE_EXEMPT_TRANSACTION(
             "joined.inside-exempt-transaction",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' uses '%s' inside a transaction of an exempt DataSource, so a rollback does not undo that work.",
             "Move that work out of the exempt DataSource's transaction, or declare REQUIRES_NEW if it is meant to be independent."),
 
@@ -330,8 +298,7 @@ public enum JoinedProblem implements Problem {
      */
     INSIDE_OTHER_MANAGER(
             "joined.inside-other-manager",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' commits work that it ran in '%s' inside an independent transaction of another manager, so a rollback does"
                     + " not undo that work.",
             "Move that work out of the independent transaction, or declare REQUIRES_NEW for its own manager too."),
@@ -339,8 +306,7 @@ public enum JoinedProblem implements Problem {
     /** Code calls {@code getConnection} with arguments. That connection does not join, and its work stays after a rollback. */
     CONNECTION_WITH_ARGUMENTS(
             "joined.connection-with-arguments",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' requests a connection with its own credentials or timeout, so a rollback does not undo that work.",
             "Call getConnection() without arguments, on a DataSource bean for those credentials."),
 
@@ -350,8 +316,7 @@ public enum JoinedProblem implements Problem {
      */
     FOREIGN_CONNECTION(
             "joined.foreign-connection",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            REJECTED,
             "Transaction '%s' commits work of '%s' on a connection that has not joined it, so a rollback does not undo that work.",
             "Declare the connection pool as a DataSource bean without @RefreshScope, and obtain the connection inside the transaction."
                     + " If the work is meant to be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers."),
@@ -363,7 +328,6 @@ public enum JoinedProblem implements Problem {
     OTHER_THREAD(
             "joined.other-thread",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' uses the database on the thread of an executor or circuit breaker. That work does not see the transaction's"
                     + " changes, and a rollback does not undo it.",
             "Run only remote calls and TCC steps there, and write on the thread of the annotated method."),
@@ -375,7 +339,6 @@ public enum JoinedProblem implements Problem {
     UNOBSERVED_MANAGER(
             "joined.unobserved-manager",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' runs SQL under a transaction manager that is not a bean with a DataSource. The SQL joins it even with"
                     + " REQUIRES_NEW, and that manager's after-commit callbacks run before the outcome is known.",
             "Declare the manager of the database as a bean, and use it for this work. Keep its class, because a library such as"
@@ -384,8 +347,7 @@ public enum JoinedProblem implements Problem {
     /** SQL runs on a {@code DataSource} that is not a singleton bean. Its writes commit at once, and stay after a rollback. */
     UNKNOWN_POOL(
             "joined.unknown-pool",
-            WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            NEVER_REJECTED,
             "Transaction '%s' runs SQL on a DataSource that is not a singleton bean. Its writes commit at once, and a rollback does not"
                     + " undo them.",
             "Declare the pool as a bean without @RefreshScope or another scope. If its work is meant to be independent, also name it in"
@@ -394,8 +356,7 @@ public enum JoinedProblem implements Problem {
     /** SQL runs through a direct reference to a pool, instead of its bean. Its writes stay after a rollback. */
     RAW_POOL(
             "joined.raw-pool",
-            WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
+            NEVER_REJECTED,
             "Transaction '%s' runs SQL through a direct reference to a pool, instead of its bean. Its writes do not join, and a rollback"
                     + " does not undo them.",
             "Inject the DataSource bean."),
@@ -404,7 +365,6 @@ public enum JoinedProblem implements Problem {
     ROUTE_OF_CALLBACK(
             "joined.route-of-callback",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' runs an after-commit callback at its end, when a routing DataSource no longer has the route of the method"
                     + " that registered it.",
             "If the callback uses the database, pass the routing key in its event and select the route there."),
@@ -413,7 +373,6 @@ public enum JoinedProblem implements Problem {
     READ_ON_OTHER_POOL(
             "joined.read-on-other-pool",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' runs a read-only method on another pool than its earlier writes. If that is a replica, it cannot see them"
                     + " before the outcome.",
             "If the method depends on those writes, run it on the primary, for example by calling it from a @Transactional method."),
@@ -425,7 +384,6 @@ public enum JoinedProblem implements Problem {
     SHARED_RESOURCE_KEY(
             "joined.shared-resource-key",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "DataSource '%s' and another object are AOP proxies of the same pool. Inside a local transaction, Spring gives both the same"
                     + " connection.",
             "If one of them prepares its connections differently, implement it as a DelegatingDataSource."),
@@ -434,7 +392,6 @@ public enum JoinedProblem implements Problem {
     REPLACED_TARGET(
             "joined.replaced-target",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "The target of DataSource '%s' was replaced after startup. It does not join distributed transactions, and a rollback does not"
                     + " undo its writes.",
             "Use a DataSource bean as the new target, or restart the application."),
@@ -446,7 +403,6 @@ public enum JoinedProblem implements Problem {
     SCOPED_POOL(
             "joined.scoped-pool",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "DataSource '%s' joins distributed transactions through a scoped proxy. A branch can stay prepared if the scope is inactive"
                     + " during recovery, or provides a pool of another database.",
             "Declare each pool as a singleton bean, and restart the application to change its address."),
@@ -455,7 +411,6 @@ public enum JoinedProblem implements Problem {
     CLOSED_WITHOUT_COMMIT(
             "joined.closed-without-commit",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' closes a connection of '%s' without committing its changes. They are committed, although the pool would roll"
                     + " them back.",
             "Call commit() or rollback(), or run the statements in a @Transactional method."),
@@ -464,7 +419,6 @@ public enum JoinedProblem implements Problem {
     EXECUTION_LISTENER(
             "joined.execution-listener",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "Transaction '%s' calls afterCommit of the TransactionExecutionListener %s at a local commit, which can still be rolled back.",
             "Use a TransactionSynchronization or @TransactionalEventListener for actions that need the outcome."),
 
@@ -475,7 +429,6 @@ public enum JoinedProblem implements Problem {
     UNPROCESSED_BEAN(
             "joined.unprocessed-bean",
             WARN,
-            "txn.autoconfigure.joined.JoinedWarnings",
             "DataSource '%s' cannot join distributed transactions, because it is refresh-scoped, or was created before post-processors or"
                     + " registered as an instance. A rollback does not undo its work.",
             "Declare it with a @Bean method without @RefreshScope, on which no post-processor depends. If its work is meant to be"
@@ -490,7 +443,6 @@ public enum JoinedProblem implements Problem {
     UNSUPPORTED_WRAPPER(
             "joined.unsupported-wrapper",
             WARN,
-            "txn.autoconfigure.joined.WrapperCheck",
             "%s. If it shards or routes statements, its work in distributed transactions fails or is not atomic.",
             "%s"),
 
@@ -501,19 +453,23 @@ public enum JoinedProblem implements Problem {
     ROUTE_CHANGED_IN_SESSION(
             "joined.route-changed-in-session",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.joined.LocalTransactionStack",
             "The route changed between two statements that share a MyBatis session, as an interceptor and its call do.",
             "Run the inner statement with propagation REQUIRES_NEW");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    JoinedProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    JoinedProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override
     public Definition definition() {
         return definition;
+    }
+
+    @Override
+    public boolean isLoggedEachTime() {
+        return this == COMMITTED_EARLY;
     }
 }

@@ -2,8 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.SERVICES;
-import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -16,15 +15,13 @@ public enum JtaProblem implements Problem {
     LOCAL_TRANSACTION(
             "jta.local-transaction",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "Transaction manager '%s' runs local transactions on an XA DataSource, which cannot join a distributed transaction.",
             "Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager"),
 
     /** A method declares an isolation level after earlier work of the incoming call has opened the connection. It runs at the earlier level. */
     ISOLATION_IGNORED(
             "jta.isolation-ignored",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.xa.CalledMethodIsolation",
+            REJECTED,
             "%s does not get its isolation level, because earlier work of the same incoming call has opened the connection.",
             "Declare the level on a method that encloses all database work of the call, or in"
                     + " spring.datasource.hikari.transaction-isolation."),
@@ -35,8 +32,7 @@ public enum JtaProblem implements Problem {
      */
     ENTITY_OUTSIDE_TRANSACTION(
             "jta.entity-outside-transaction",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.xa.HibernateFlushing",
+            REJECTED,
             "An incoming call changed a JPA entity outside any @Transactional method. Its branch writes that change, which a call without"
                     + " a distributed transaction would not.",
             "Move the change into a @Transactional method, or load the entity in a read-only one if it must not be written."),
@@ -45,7 +41,6 @@ public enum JtaProblem implements Problem {
     NESTED_METHOD(
             "jta.nested-method",
             WARN,
-            "txn.autoconfigure.xa.NestedMethodCheck",
             "%s declares propagation NESTED, which fails inside a transaction because JTA has no savepoints.",
             "Use REQUIRED, or REQUIRES_NEW if its work may commit independently."),
 
@@ -53,7 +48,6 @@ public enum JtaProblem implements Problem {
     NESTED_CALL(
             "jta.nested-call",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.xa.NestedMethodCheck",
             "%s declares propagation NESTED, which fails inside a transaction because JTA has no savepoints.",
             "Use REQUIRED, or REQUIRES_NEW if its work may commit independently."),
 
@@ -61,23 +55,20 @@ public enum JtaProblem implements Problem {
     NESTED_IN_INCOMING_CALL(
             "jta.nested-in-incoming-call",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.xa.DistributedJtaTransactionManager",
             "%s declares propagation NESTED, which an incoming call of a distributed transaction does not support.",
             "Use REQUIRED"),
 
     /** The application declares a local transaction manager for an XA {@code DataSource}. Its methods fail in a distributed transaction. */
     LOCAL_MANAGER(
             "jta.local-manager",
-            SERVICES,
-            "txn.autoconfigure.xa.OwnManagerCheck",
+            REJECTED,
             "Transaction manager '%s' runs local transactions on an XA DataSource, so its methods fail in a distributed transaction.",
             "Remove that bean: distlock.txn.xa.enabled=true provides a JtaTransactionManager."),
 
     /** The application's own transaction manager replaces the JTA one. {@code @Transactional} does not cover the XA resources. */
     MANAGER_REPLACED(
             "jta.manager-replaced",
-            SERVICES,
-            "txn.autoconfigure.xa.OwnManagerCheck",
+            REJECTED,
             "Transaction manager '%s' replaces the JtaTransactionManager, so @Transactional does not cover the XA resources.",
             "Remove that bean, or declare it with @Bean(defaultCandidate = false) and select it by name."),
 
@@ -85,7 +76,6 @@ public enum JtaProblem implements Problem {
     POOL_PROPERTIES_UNUSED(
             "jta.pool-properties-unused",
             WARN,
-            "txn.autoconfigure.xa.PoolDriverSettings",
             "spring.datasource.hikari.data-source-properties does not apply to '%s', because the application creates its XADataSource.",
             "Set %s on that XADataSource."),
 
@@ -96,7 +86,6 @@ public enum JtaProblem implements Problem {
     DRIVER_PROPERTY_IGNORED(
             "jta.driver-property-ignored",
             WARN,
-            "txn.autoconfigure.xa.PoolDriverSettings",
             "%s in spring.datasource.hikari.data-source-properties have no effect on '%s': %s does not accept them, or they are already"
                     + " set to other values.",
             "Set them only in the URL or in spring.datasource.xa.properties."),
@@ -105,7 +94,6 @@ public enum JtaProblem implements Problem {
     COMMITTING_SCRIPT(
             "jta.committing-script",
             WARN,
-            "txn.xa.EnlistedWrites",
             "A transaction runs a script that contains COMMIT in '%s', so a rollback does not undo its changes.",
             "Remove BEGIN and COMMIT from it, or run it with propagation NOT_SUPPORTED"),
 
@@ -116,15 +104,14 @@ public enum JtaProblem implements Problem {
     LOCK_WAIT_UNSUPPORTED(
             "jta.lock-wait-unsupported",
             NEVER_REJECTED,
-            "txn.xa.EnlistingDataSource",
             "distlock.txn.lock-wait has no effect on '%s', because it supports only PostgreSQL, MySQL and MariaDB.",
             "Set a lock timeout in that database");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    JtaProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    JtaProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -18,7 +17,6 @@ public enum LocalProblem implements Problem {
     CALL_WITHOUT_TRANSACTION(
             "local.call-without-transaction",
             WARN,
-            "txn.autoconfigure.local.AutoCommittedSql",
             "An incoming call ran SQL outside any @Transactional method. Its writes commit at once, and stay if the caller rolls back.",
             "Make writes a TCC participant, or set distlock.txn.services so that all SQL joins the transaction. Mark reads"
                     + " @Transactional(readOnly = true)."),
@@ -27,7 +25,6 @@ public enum LocalProblem implements Problem {
     SQL_WITHOUT_TRANSACTION(
             "local.sql-without-transaction",
             NEVER_REJECTED,
-            "txn.autoconfigure.local.AutoCommittedSql",
             "Transaction '%s' ran SQL outside any @Transactional method and rolled back. Any writes of that SQL have committed and stay.",
             "Add @Transactional, with readOnly = true if it only reads, or set distlock.txn.services so that all SQL joins the"
                     + " transaction."),
@@ -38,8 +35,7 @@ public enum LocalProblem implements Problem {
      */
     ONLY_KAFKA_MANAGER(
             "local.only-kafka-manager",
-            STRICT,
-            "txn.autoconfigure.local.KafkaManagerCheck",
+            WARN,
             "The only transaction manager, '%s', is Kafka's. Database work under @Transactional therefore commits immediately, and does"
                     + " not roll back with a distributed transaction.",
             "Declare a @Primary JdbcTransactionManager bean, or remove spring.kafka.producer.transaction-id-prefix."),
@@ -48,7 +44,6 @@ public enum LocalProblem implements Problem {
     UNSAVED_ENTITY(
             "local.unsaved-entity",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "A distributed transaction changes a JPA entity, but all its @Transactional methods are read-only. The change is not stored.",
             "To store it, save the entity in a @Transactional method."),
 
@@ -59,7 +54,6 @@ public enum LocalProblem implements Problem {
     FLUSHED_ENTITY(
             "local.flushed-entity",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "A distributed transaction writes through JPA, although all its @Transactional methods are read-only. That also stores its other"
                     + " changes of entities.",
             "Write in a @Transactional method, and detach an entity before changing it for display."),
@@ -71,7 +65,6 @@ public enum LocalProblem implements Problem {
     LATE_FLUSH(
             "local.late-flush",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "A distributed transaction flushes changed JPA entities only after a native query or bulk statement. If that statement has"
                     + " written their rows, its changes are overwritten.",
             "If the statement writes, run it in a @Transactional method that is not read-only."),
@@ -83,7 +76,6 @@ public enum LocalProblem implements Problem {
     UNOBSERVED_ROLLBACK(
             "local.unobserved-rollback",
             NEVER_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "The connection of '%s' was marked for rollback, usually by a transaction manager that is not a bean. The distributed transaction"
                     + " rolls back, because its earlier work shares that connection.",
             "Run work that may fail with REQUIRES_NEW of a manager that is a bean."),
@@ -95,7 +87,6 @@ public enum LocalProblem implements Problem {
     SQL_AFTER_JPA(
             "local.sql-after-jpa",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "A method of '%s' runs after JPA methods of the same distributed transaction. If it changes the row of a loaded entity, later"
                     + " JPA methods get the outdated entity, and can overwrite the change.",
             "Refresh such entities, or set distlock.txn.services so that each method has its own persistence context."),
@@ -104,7 +95,6 @@ public enum LocalProblem implements Problem {
     NESTED_ROLLBACK(
             "local.nested-rollback",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "The NESTED transaction '%s' rolls back, but the participants and services that it called can still commit with '%s'. A retry"
                     + " then repeats their work, also with @Idempotent.",
             "Let its exception end the distributed transaction, or call them after the NESTED method has returned."),
@@ -116,7 +106,6 @@ public enum LocalProblem implements Problem {
     UNOBSERVED_MANAGER(
             "local.unobserved-manager",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "A method of '%s' runs inside a transaction whose manager is not a bean, or is excluded. It commits with that transaction, and"
                     + " stays if the distributed transaction rolls back.",
             "Use the bean for both."),
@@ -128,7 +117,6 @@ public enum LocalProblem implements Problem {
     ENDED_EARLY(
             "local.ended-early",
             WARN,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "The local transaction that a read-only method of '%s' began has ended early, and '%s' continues. Writes outside"
                     + " @Transactional methods are lost.",
             "Write in @Transactional methods, and do not ignore SQL errors."),
@@ -140,7 +128,6 @@ public enum LocalProblem implements Problem {
     HIDDEN_CONNECTION(
             "local.hidden-connection",
             NEVER_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "Transaction manager '%s' does not expose its JDBC connection, so the decision is not stored with its work and a crash can"
                     + " split a transaction.",
             "Set a JpaVendorAdapter on the entity manager factory."),
@@ -151,8 +138,7 @@ public enum LocalProblem implements Problem {
      */
     ROUTE_IGNORED(
             "local.route-ignored",
-            STRICT,
-            "txn.autoconfigure.local.LocalTransactionBranch",
+            WARN,
             "The routing DataSource of '%s' selects another target for %s, but all local work in a distributed transaction uses the"
                     + " connection of the first route.",
             "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true and use a separate DataSource"
@@ -162,7 +148,6 @@ public enum LocalProblem implements Problem {
     SECOND_ROUTE(
             "local.second-route",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "The routing DataSource of '%s' selects another target for %s, but all local work in a distributed transaction uses the"
                     + " connection of the first route.",
             "To write to several databases, set distlock.txn.services, or set distlock.txn.xa.enabled=true and use a separate DataSource"
@@ -175,7 +160,6 @@ public enum LocalProblem implements Problem {
     IN_INCOMING_CALL(
             "local.in-incoming-call",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "Local transaction of '%s' cannot be a branch: transaction %s was begun by a caller, which would have to wait for it, and a"
                     + " local transaction cannot be prepared.",
             "Set distlock.txn.services in this service (or distlock.txn.xa.enabled=true for JTA). Alternatively, make the work a TCC"
@@ -185,7 +169,6 @@ public enum LocalProblem implements Problem {
     SECOND_DATABASE(
             "local.second-database",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.local.LocalTransactionBranch",
             "Transaction '%s' (%s) has local work of '%s' already and cannot have that of '%s' too: two plain databases cannot commit as"
                     + " one.",
             "Set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA). Alternatively, make one of them a TCC participant, keep"
@@ -200,15 +183,14 @@ public enum LocalProblem implements Problem {
     JPA_INSIDE_NESTED(
             "local.jpa-inside-nested",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.local.SharedDataSource",
             "A writing method of '%s' cannot run inside a NESTED method of a JDBC manager",
             "");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    LocalProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    LocalProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

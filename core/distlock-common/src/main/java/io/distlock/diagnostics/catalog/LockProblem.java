@@ -1,7 +1,7 @@
 package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -18,7 +18,6 @@ public enum LockProblem implements Problem {
     DISABLED(
             "lock.disabled",
             WARN,
-            "lock.autoconfigure.DistlockDisabledAutoConfiguration",
             "distlock.enabled is false: methods with @DistributedLock run without their locks",
             ""),
 
@@ -29,7 +28,6 @@ public enum LockProblem implements Problem {
     COLLECTION_KEY(
             "lock.collection-key",
             WARN,
-            "spring.proxy.Findings",
             "%s does not exclude calls with overlapping elements: key = \"%s\" is one lock for a whole collection.",
             "To lock each element, put the collection in keys. For one composite key, list its parts: key = \"{#a, #b}\"."),
 
@@ -37,15 +35,13 @@ public enum LockProblem implements Problem {
     NULL_IN_KEY(
             "lock.null-in-key",
             WARN,
-            "lock.interceptor.operation.NullInKeyCheck",
             "The %s has concatenated a null value, so all calls without that value share one lock.",
             "Validate the argument, or skip the lock with a condition. If they should share it, write a default: (#phone ?: 'null')."),
 
     /** A key contains an object of a final class without {@code toString()}. Equal arguments get different locks. */
     IDENTITY_KEY(
             "lock.identity-key",
-            STRICT,
-            "spring.proxy.Findings",
+            REJECTED,
             "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
             "Use a property that identifies it, such as #order.id."),
 
@@ -56,7 +52,6 @@ public enum LockProblem implements Problem {
     POSSIBLE_IDENTITY_KEY(
             "lock.possible-identity-key",
             WARN,
-            "spring.proxy.Findings",
             "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
             "Use a property that identifies it, such as #order.id."),
 
@@ -64,7 +59,6 @@ public enum LockProblem implements Problem {
     IDENTITY_KEY_IN_CODE(
             "lock.identity-key-in-code",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "Lock '%s' has a key that uses the identity of %s, so equal objects get different locks.",
             "Pass a property that identifies it, such as order.getId()."),
 
@@ -75,7 +69,6 @@ public enum LockProblem implements Problem {
     MIXED_KEYS(
             "lock.mixed-keys",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "Lock '%s' is requested with an object's toString() as its key, but %s gives plain values. These are different locks, so"
                     + " updates can be lost.",
             "Pass the values to LockRequest, such as sku.code() or an enum's name(). For the attribute keys, use LockRequest.keys."),
@@ -84,7 +77,6 @@ public enum LockProblem implements Problem {
     UNFINISHED_RESULT(
             "lock.unfinished-result",
             NEVER_REJECTED,
-            "lock.interceptor.call.ReleaseCheck",
             "Lock '%s' does not cover the remaining work of the %s that the action of LockManager.call has returned.",
             "Wait for the result inside the action, or use @DistributedLock on a method that returns a CompletionStage, Mono or Flux."),
 
@@ -92,7 +84,6 @@ public enum LockProblem implements Problem {
     UNDELEGATED_CALL(
             "lock.undelegated-call",
             NEVER_REJECTED,
-            "lock.interceptor.DistributedLockValidator",
             "%s decorates the LockManager bean without delegating call. If you use its run or call, the lock is released before an"
                     + " enclosing transaction commits, and is not fenced.",
             "Override call(LockRequest, LockedCallable) and delegate it. Kotlin's 'by' omits Java default methods."),
@@ -104,7 +95,6 @@ public enum LockProblem implements Problem {
     EARLY_RELEASE(
             "lock.early-release",
             WARN,
-            "lock.interceptor.call.EarlyReleaseCheck",
             "Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can read the data"
                     + " before this transaction commits, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock, or LockRequest.withRelease(AFTER_TRANSACTION). With another adapter, acquire the"
@@ -119,7 +109,6 @@ public enum LockProblem implements Problem {
     RELEASE_BEFORE_OUTCOME(
             "lock.release-before-outcome",
             WARN,
-            "lock.interceptor.call.EarlyReleaseCheck",
             "Lock '%s' was released before the distributed transaction ended. The writes made under it stay invisible until then, even after"
                     + " a local commit, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock on a blocking method, or LockRequest.withRelease(AFTER_TRANSACTION). If the lock"
@@ -132,7 +121,6 @@ public enum LockProblem implements Problem {
     ENDED_BY_OUTER_LOCK(
             "lock.ended-by-outer-lock",
             WARN,
-            "lock.interceptor.call.EarlyReleaseCheck",
             "Lock '%s' of %s should last until the transaction ends, but an outer lock on the same key released it earlier, so updates can"
                     + " be lost.",
             "Give the outer lock the release time AFTER_TRANSACTION, or acquire the inner one with LockManager.run or call, which extend it."),
@@ -141,7 +129,6 @@ public enum LockProblem implements Problem {
     MIXED_MODES(
             "lock.mixed-modes",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "Lock '%s' is used with the mode OPTIMISTIC and with a mode that holds the lock. They do not exclude each other, so updates"
                     + " can be lost.",
             "Use one kind for all code that changes the resource, or give different resources different names."),
@@ -150,7 +137,6 @@ public enum LockProblem implements Problem {
     MIXED_STORES(
             "lock.mixed-stores",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "Lock '%s' is used in the stores '%s' and '%s'. They do not exclude each other, so updates can be lost.",
             "Set distlock.locks.<name>.store, which applies to annotations and code, or give different resources different names."),
 
@@ -158,7 +144,6 @@ public enum LockProblem implements Problem {
     MANY_NAMES(
             "lock.many-names",
             NEVER_REJECTED,
-            "lock.interceptor.NameCountCheck",
             "This process has used more than %s lock names, most recently '%s'. With Micrometer, each name keeps its meters in memory"
                     + " until the process stops.",
             "Pass IDs as the key: LockRequest.of(\"order\", id)."),
@@ -167,7 +152,6 @@ public enum LockProblem implements Problem {
     MANY_QUORUM_KEYS(
             "lock.many-quorum-keys",
             NEVER_REJECTED,
-            "lock.quorum.KeyCountCheck",
             "This process has used more than %s keys in the quorum store, most recently for lock '%s'. Their registers are never deleted,"
                     + " and every lock fails once the servers are full.",
             "Use another store for unbounded keys, such as order IDs."),
@@ -179,7 +163,6 @@ public enum LockProblem implements Problem {
     HOLD_SKIPPED_AFTER_COMMIT(
             "lock.hold-skipped-after-commit",
             NEVER_REJECTED,
-            "lock.interceptor.call.ReleaseCheck",
             "Lock '%s' skips its minHoldTime because its last transaction rolled back, although an earlier one committed and the method"
                     + " returned normally. A repeated call can duplicate the committed work.",
             "Run optional transactions outside the locked method, or remove holdOnFailure = false."),
@@ -191,7 +174,6 @@ public enum LockProblem implements Problem {
     READER_ASKS_EXCLUSIVE(
             "lock.reader-asks-exclusive",
             NEVER_REJECTED,
-            "lock.concurrent.ThreadLock",
             "isHeldByCurrentThread() is false for the exclusive view of lock '%s', because the thread only reads. If that skips"
                     + " unlock(), the read lock stays held.",
             "Ask the view with mode READ, or the one with mode WRITE to check for write access."),
@@ -203,7 +185,6 @@ public enum LockProblem implements Problem {
     UNLOCK_OF_OTHER_MODE(
             "lock.unlock-of-other-mode",
             NEVER_REJECTED,
-            "lock.concurrent.ThreadLock",
             "unlock() was called on the %s view of lock '%s', which the thread has not locked. It ends a hold of the other mode instead, so"
                     + " the remaining work can run without the lock.",
             "Unlock only the view that you have locked. For a writer, isHeldByCurrentThread() is also true on the READ view."),
@@ -215,7 +196,6 @@ public enum LockProblem implements Problem {
     RETRY_MEETS_HOLD_TIME(
             "lock.retry-meets-hold-time",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "%s is @Retryable, but a failed attempt keeps lock '%s' for its minHoldTime. The retry finds the lock busy, and if it is"
                     + " skipped, the failure is hidden.",
             "Set holdOnFailure = false, or retry in a bean that the locked method calls."),
@@ -224,7 +204,6 @@ public enum LockProblem implements Problem {
     HOLD_EQUALS_RATE(
             "lock.hold-equals-rate",
             WARN,
-            "lock.interceptor.DistributedLockValidator",
             "%s is @Scheduled at a fixed rate that equals the minHoldTime of lock '%s'. The next run can find the lock still held, and"
                     + " is skipped unless it waits.",
             "Set minHoldTime just below the rate, such as 55s for one minute."),
@@ -236,7 +215,6 @@ public enum LockProblem implements Problem {
     SHEDLOCK_SHORT_LEASE(
             "lock.shedlock-short-lease",
             NEVER_REJECTED,
-            "lock.shedlock.DistlockLockProvider",
             "Lock '%s' has a lease of %s instead of %s, so a longer outage of the store can start a second job.",
             "LockExtender does not lengthen the lease: raise lockAtMostFor. On ZooKeeper, change distlock.locks.shedlock.store."
                     + " Otherwise, remove distlock.locks.shedlock.lease-time."),
@@ -247,8 +225,7 @@ public enum LockProblem implements Problem {
      */
     INSIDE_SNAPSHOT(
             "lock.inside-snapshot",
-            STRICT,
-            "lock.interceptor.call.SpringAfterTransaction",
+            WARN,
             "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
                     + " previous lock holder, and updates can be lost.",
             "Acquire the lock before the transaction begins, or use READ COMMITTED. For run or call around REQUIRES_NEW,"
@@ -261,7 +238,6 @@ public enum LockProblem implements Problem {
     POSSIBLY_INSIDE_SNAPSHOT(
             "lock.possibly-inside-snapshot",
             WARN,
-            "lock.interceptor.call.SpringAfterTransaction",
             "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
                     + " previous lock holder, and updates can be lost.",
             "Acquire the lock before the transaction begins, or use READ COMMITTED."),
@@ -273,7 +249,6 @@ public enum LockProblem implements Problem {
     OPTIMISTIC_INSIDE_SNAPSHOT(
             "lock.optimistic-inside-snapshot",
             WARN,
-            "lock.interceptor.call.SpringAfterTransaction",
             "Optimistic lock '%s' reads its version inside a %s transaction. If that transaction has already read data, a conflict can go"
                     + " undetected, and updates can be lost.",
             "Put the lock on the method that begins the transaction, or on the handler of a called service, or use READ COMMITTED."),
@@ -285,7 +260,6 @@ public enum LockProblem implements Problem {
     HANDLE_INSIDE_SNAPSHOT(
             "lock.handle-inside-snapshot",
             WARN,
-            "lock.interceptor.call.EarlyReleaseCheck",
             "Lock '%s' is acquired after its %s transaction has taken a snapshot. It may not see the changes of the previous lock holder, and"
                     + " updates can be lost.",
             "Acquire the lock before the transaction's first statement, or use READ COMMITTED."),
@@ -296,11 +270,7 @@ public enum LockProblem implements Problem {
      * <p>Acquire the lock before the data is read, or refresh the data under the lock.
      */
     DATA_READ_BEFORE_LOCK(
-            "lock.data-read-before-lock",
-            NEVER_REJECTED,
-            "lock.interceptor.session.SessionCacheCheck",
-            "Lock '%s' does not prevent lost updates in %s: %s",
-            ""),
+            "lock.data-read-before-lock", NEVER_REJECTED, "Lock '%s' does not prevent lost updates in %s: %s", ""),
 
     /**
      * A section of {@code distlock.locks} resembles the name of an annotated lock, but differs from it. Its settings do not apply to that
@@ -311,7 +281,6 @@ public enum LockProblem implements Problem {
     UNKNOWN_SECTION(
             "lock.unknown-section",
             WARN,
-            "lock.autoconfigure.advice.LockSectionCheck",
             "%s is for a lock that no annotation names.",
             "Did you mean '%s'? Ignore this if the lock is acquired programmatically"),
 
@@ -321,17 +290,12 @@ public enum LockProblem implements Problem {
      * <p>Correct the name.
      */
     INVALID_SECTION(
-            "lock.invalid-section",
-            WARN,
-            "lock.autoconfigure.advice.LockSectionCheck",
-            "%s has no effect: names of locks have only a to z, 0 to 9 and dashes",
-            ""),
+            "lock.invalid-section", WARN, "%s has no effect: names of locks have only a to z, 0 to 9 and dashes", ""),
 
     /** JDBC locks cannot reserve connections of their own. They wait while the application's pool is exhausted, so leases can expire. */
     SHARED_POOL(
             "lock.shared-pool",
             WARN,
-            "lock.autoconfigure.jdbc.LockDataSources",
             "Locks share the connections of the application and wait when its pool is exhausted.",
             "Reserving connections requires a HikariCP or Druid pool, and HikariCP on the class path. Define a DataSource with two"
                     + " connections as @Bean(defaultCandidate = false), and set distlock.jdbc.data-source to its name"),
@@ -343,7 +307,6 @@ public enum LockProblem implements Problem {
     MOVED_REDIS_NAME(
             "lock.moved-redis-name",
             NEVER_REJECTED,
-            "lock.redis.MovedNameCheck",
             "The Redis host name '%s' now leads to another server at %s, but this instance still keeps its locks at %s, so a lock can"
                     + " have two holders.",
             "Stop the former server, or make it a replica of the new one."),
@@ -351,8 +314,7 @@ public enum LockProblem implements Problem {
     /** The application sets a connect string, and also has a {@code CuratorFramework} bean. Locks use the bean's servers. */
     UNUSED_CONNECT_STRING(
             "lock.unused-connect-string",
-            STRICT,
-            "lock.autoconfigure.zookeeper.ZooKeeperLockStoreFactory",
+            REJECTED,
             "distlock.zookeeper.connect-string has no effect: locks use the CuratorFramework bean '%s'.",
             "Remove the property or the bean."),
 
@@ -360,7 +322,6 @@ public enum LockProblem implements Problem {
     OPEN_ZOOKEEPER(
             "lock.open-zookeeper",
             WARN,
-            "lock.autoconfigure.zookeeper.ZooKeeperLockStoreFactory",
             "Every client that reaches ZooKeeper at %s can read and remove the locks:",
             "set distlock.zookeeper.auth.credentials, or distlock.zookeeper.acl=open if that is meant"),
 
@@ -373,7 +334,6 @@ public enum LockProblem implements Problem {
     KEEP_IDLE_UNSUPPORTED(
             "lock.keep-idle-unsupported",
             NEVER_REJECTED,
-            "lock.engine.LockEngine",
             "Lock '%s' is not kept for %s between calls: store '%s' cannot promptly notify a process of waiters",
             ""),
 
@@ -385,15 +345,14 @@ public enum LockProblem implements Problem {
     SHEDLOCK_HOLD_LIMIT(
             "lock.shedlock-hold-limit",
             NEVER_REJECTED,
-            "lock.shedlock.DistlockLockProvider",
             "Lock '%s' is held for at least %s, which is the maximum, instead of its lockAtLeastFor of %s",
             "");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    LockProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    LockProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -14,8 +13,7 @@ public enum MessageProblem implements Problem {
     /** Transactional messages cannot reserve connections of their own. Delivery fails while the application's pool is exhausted. */
     SHARED_POOL(
             "messages.shared-pool",
-            STRICT,
-            "txn.autoconfigure.messaging.MessageDatabase",
+            WARN,
             "Transactional messages share the connections of DataSource '%s', which %s. They use the database that background threads get,"
                     + " and fail while its pool is exhausted.",
             "Set distlock.txn.messages.data-source to a singleton HikariCP or Druid pool for one database."),
@@ -27,7 +25,6 @@ public enum MessageProblem implements Problem {
     BINDER_SERIALIZER(
             "messages.binder-serializer",
             WARN,
-            "txn.autoconfigure.messaging.CloudStreamBinder",
             "Spring Cloud Stream's Kafka binder inherits the JSON serializer in spring.kafka.producer.value-serializer, so bindings"
                     + " without use-native-encoding or a serializer of their own send Base64 strings.",
             "If you set it for transactional messages, remove it. Leave the serializers of spring.kafka.producer to Spring Cloud Stream."
@@ -40,7 +37,6 @@ public enum MessageProblem implements Problem {
     REWRITTEN(
             "messages.rewritten",
             NEVER_REJECTED,
-            "txn.messaging.MessageRelay",
             "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that is not a"
                     + " bean. Each one rewrites all earlier ones, which floods the database's log.",
             "Send them from a @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
@@ -50,7 +46,6 @@ public enum MessageProblem implements Problem {
     OTHER_CLUSTER(
             "messages.other-cluster",
             NEVER_REJECTED,
-            "txn.autoconfigure.messaging.ClusterIdentity",
             "Message %s of template '%s' was stored for %s '%s', but this instance has delivered it to '%s'. Instances with the same"
                     + " spring.application.name and database deliver each other's messages.",
             "Unless you are migrating the broker, connect them to the same one, or give them different names or databases.%s"),
@@ -62,7 +57,6 @@ public enum MessageProblem implements Problem {
     CUSTOMIZATION_SKIPPED(
             "messages.customization-skipped",
             WARN,
-            "txn.autoconfigure.messaging.Customizations",
             "Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s.",
             "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
 
@@ -73,7 +67,6 @@ public enum MessageProblem implements Problem {
     ORDER_NOT_KEPT(
             "messages.order-not-kept",
             WARN,
-            "txn.autoconfigure.messaging.KafkaWarnings",
             "distlock.txn.messages.ordered is true, but the messages of %s '%s' can lose their order, because %s %s.",
             "Remove that setting, or name a template without it with withTemplate()"),
 
@@ -84,7 +77,6 @@ public enum MessageProblem implements Problem {
     HOOK_WITHOUT_CONTEXT(
             "messages.hook-without-context",
             WARN,
-            "txn.autoconfigure.messaging.RocketWarnings",
             "The producer of RocketMQTemplate '%s' has the send hooks %s. For transactional messages they run in the background, without"
                     + " the thread-locals of the sender.",
             "If they copy a tenant or another such value into the message, add it with withHeader()"),
@@ -95,12 +87,7 @@ public enum MessageProblem implements Problem {
      *
      * <p>Rename or encode the header, or move the value to the payload.
      */
-    INVALID_PROPERTY(
-            "messages.invalid-property",
-            ALWAYS_REJECTED,
-            "txn.autoconfigure.messaging.RocketConversion",
-            "Property '%s' of the RocketMQ message %s",
-            ""),
+    INVALID_PROPERTY("messages.invalid-property", ALWAYS_REJECTED, "Property '%s' of the RocketMQ message %s", ""),
 
     /**
      * RabbitMQ returned a message with an {@code x-delay} header as unroutable, as a delayed exchange does for every message. It counts as
@@ -109,7 +96,6 @@ public enum MessageProblem implements Problem {
     DELAYED_UNROUTABLE(
             "messages.delayed-unroutable",
             NEVER_REJECTED,
-            "txn.autoconfigure.messaging.RabbitBroker",
             "Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages count as"
                     + " delivered, because a delayed exchange returns all of them.",
             "If it is one, send them with withMandatory(false). Otherwise they are lost: bind a queue, or remove the header"),
@@ -121,7 +107,6 @@ public enum MessageProblem implements Problem {
     UNOBSERVED_MANAGER(
             "messages.unobserved-manager",
             WARN,
-            "txn.autoconfigure.messaging.LocalOutbox",
             "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it is sent, and not"
                     + " at the commit.",
             "Send it after the locks are acquired, or declare the manager as a bean"),
@@ -130,7 +115,6 @@ public enum MessageProblem implements Problem {
     OTHER_DATABASE(
             "messages.other-database",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.messaging.LocalOutbox",
             "The local transaction works in %s, but messages are stored in %s, so they cannot commit together.",
             "Send it in a @DistributedTransaction method, which commits both databases with joined connections or JTA, or set"
                     + " distlock.txn.messages.data-source to this database"),
@@ -140,18 +124,13 @@ public enum MessageProblem implements Problem {
      *
      * <p>Send a reference instead of the data, or split the work into several transactions.
      */
-    TOO_LARGE(
-            "messages.too-large",
-            ALWAYS_REJECTED,
-            "txn.messaging.MessageRelay",
-            "The message for '%s' is too large: %s",
-            "");
+    TOO_LARGE("messages.too-large", ALWAYS_REJECTED, "The message for '%s' is too large: %s", "");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    MessageProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    MessageProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.RECURRING;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
-import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -16,8 +14,7 @@ public enum TccProblem implements Problem {
     /** A try with the fence {@code INTENT} writes in its caller's transaction. A rollback undoes those writes, and then calls cancel. */
     JOINED_WRITES(
             "tcc.joined-writes",
-            WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
+            NEVER_REJECTED,
             "@Try method %s.%s has the fence INTENT and writes in its caller's transaction. A rollback undoes those writes, and then calls"
                     + " cancel.",
             "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX."),
@@ -29,7 +26,6 @@ public enum TccProblem implements Problem {
     REMOTE_WRITES(
             "tcc.remote-writes",
             WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
             "@Try method %s calls service '%s', whose writes join the distributed transaction. A rollback undoes them and then calls"
                     + " cancel, and confirm can run before they are visible.",
             "If confirm or cancel relies on them, use the fence INTENT and make the call with @DistributedTransaction(propagation ="
@@ -42,7 +38,6 @@ public enum TccProblem implements Problem {
     STUB_PARTICIPANT(
             "tcc.stub-participant",
             WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
             "Bean '%s' is a generated proxy that inherits @TccParticipant from %s. If it calls a service that is a participant too, each"
                     + " confirm and cancel runs twice.",
             "In that case, let open transactions finish, and move the TCC annotations from the interface to that service's class."),
@@ -53,7 +48,6 @@ public enum TccProblem implements Problem {
     CALL_COMMITS_WITH_TRY(
             "tcc.call-commits-with-try",
             WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
             "@Try method %s calls service '%s' in its own JTA transaction. The call commits when the try returns, and remains if the"
                     + " distributed transaction rolls back.",
             "Unless cancel undoes the call, make it outside the try."),
@@ -65,7 +59,6 @@ public enum TccProblem implements Problem {
     BRANCHES_OF_FAILED_TRY(
             "tcc.branches-of-failed-try",
             WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
             "@Try method %s has failed after it called another try or a listed service. Those branches remain in the transaction, and a"
                     + " retry adds them again.",
             "Make those calls outside the try."),
@@ -77,7 +70,6 @@ public enum TccProblem implements Problem {
     SEPARATE_TRANSACTION(
             "tcc.separate-transaction",
             WARN,
-            "txn.autoconfigure.tcc.TccAdvisor",
             "%s.%s has the propagation %s, so its work commits separately from its branch record. After a failure, a confirm or cancel"
                     + " can take effect twice, and a try can remain without a cancel.",
             "Remove the propagation: the method already runs in a transaction of its own."),
@@ -88,8 +80,7 @@ public enum TccProblem implements Problem {
      */
     CALLBACK_IN_TRY(
             "tcc.callback-in-try",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.tcc.TryCallbacks",
+            REJECTED,
             "@Try method %s.%s registered the transaction callback %s. The callback sees the local commit of the try, even if the"
                     + " distributed transaction later rolls back.",
             "Publish the event or register the callback in the @Confirm or @Cancel method, or use TransactionalMessages."),
@@ -98,7 +89,6 @@ public enum TccProblem implements Problem {
     RETRY_AS_NEW_BRANCH(
             "tcc.retry-as-new-branch",
             WARN,
-            "txn.autoconfigure.tcc.RetriedTryAdvisor",
             "Each retry of a @Try method of %s can be a new branch with another idempotency key, because the bean's proxy is frozen,"
                     + " opaque or wrapped in another one.",
             "Retry inside the method instead"),
@@ -112,7 +102,6 @@ public enum TccProblem implements Problem {
     RETRY_IN_ONE_TRANSACTION(
             "tcc.retry-in-one-transaction",
             WARN,
-            "txn.autoconfigure.tcc.RetryAnnotations",
             "The retries of %s.%s run in one local transaction, so the writes of a failed attempt are not rolled back before the next.",
             "%s"),
 
@@ -120,7 +109,6 @@ public enum TccProblem implements Problem {
     UNKNOWN_PARTICIPANT(
             "tcc.unknown-participant",
             NEVER_REJECTED,
-            "txn.autoconfigure.tcc.AbandonedBranches",
             "%s open branches wait for participant '%s', which this application does not have: they remain open unless another application"
                     + " uses the same table.",
             "If its method, class or application has another name now, add the old one until they have ended"),
@@ -132,7 +120,6 @@ public enum TccProblem implements Problem {
     OTHER_SCHEMA(
             "tcc.other-schema",
             WARN,
-            "txn.autoconfigure.tcc.HomeDatabase",
             "A participant works in %s, but its confirm and cancel run in %s.",
             "Unless they select the schema themselves, create table %s in each schema. %s"),
 
@@ -145,7 +132,6 @@ public enum TccProblem implements Problem {
     OTHER_DATABASE(
             "tcc.other-database",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.tcc.HomeDatabase",
             "A participant cannot work in another database than its confirm and cancel: this thread is routed to %s, theirs to %s. %s",
             ""),
 
@@ -156,7 +142,6 @@ public enum TccProblem implements Problem {
     SHARED_BRANCH_TABLE(
             "tcc.shared-branch-table",
             WARN,
-            "txn.autoconfigure.tcc.TccManagers",
             "The DatabaseRouting keys '%s' and '%s' share one branch table in %s, so another instance can confirm or cancel in the wrong"
                     + " schema.",
             "Create table %s in each schema"),
@@ -168,7 +153,6 @@ public enum TccProblem implements Problem {
     UNLISTED_DATABASE(
             "tcc.unlisted-database",
             WARN,
-            "txn.tcc.TccBean",
             "A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed databases, so"
                     + " a rollback can skip the cancel and a commit can stay pending.",
             "Add the key to all() on every instance before its first try. If it is an alias, return the listed key from current()"),
@@ -176,8 +160,7 @@ public enum TccProblem implements Problem {
     /** An argument of a try loses or changes data when it is stored as JSON. Confirm and cancel get another value. */
     ARGUMENT_CHANGED(
             "tcc.argument-changed",
-            STRICT,
-            "txn.tcc.TccBranchParticipant",
+            REJECTED,
             "Arguments of '%s' do not reach confirm and cancel unchanged: argument %s is lost or changed in JSON.",
             "Declare its exact type, pass it as a separate parameter, or make the field transient if it is not needed."),
 
@@ -188,15 +171,13 @@ public enum TccProblem implements Problem {
     TRY_CHANGES_ARGUMENT(
             "tcc.try-changes-argument",
             WARN,
-            "txn.tcc.TccBranchParticipant",
             "The try of '%s' changes its argument '%s', but confirm and cancel get it as it was before.",
             "If they need a value such as a generated ID, return it from the try, and add an Optional of it to the parameters of both."),
 
     /** The class of an argument has lost or renamed a field since the try. Confirm or cancel runs without its value. */
     FIELD_REMOVED(
             "tcc.field-removed",
-            RECURRING,
-            "txn.tcc.TccBranchParticipant",
+            NEVER_REJECTED,
             "Branch %s has recorded fields that its argument classes no longer read: %s. Confirm or cancel runs without them.",
             "Check the result, and add @JsonAlias to a renamed field."),
 
@@ -204,7 +185,6 @@ public enum TccProblem implements Problem {
     IGNORED_SQL_ERROR(
             "tcc.ignored-sql-error",
             ALWAYS_REJECTED,
-            "txn.tcc.FencedTransactions",
             "The method of branch %s has ignored a SQL error, after which PostgreSQL can only roll back.",
             "Let the exception propagate, or run that statement under a savepoint"),
 
@@ -212,19 +192,23 @@ public enum TccProblem implements Problem {
     ARGUMENTS_TOO_LARGE(
             "tcc.arguments-too-large",
             ALWAYS_REJECTED,
-            "txn.tcc.codec.ArgumentCodec",
             "Arguments of '%s' have more than %s characters of JSON, which is the limit:",
             "pass a key instead of the data");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    TccProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this.definition = new Definition(id, action, logger, text, remedy);
+    TccProblem(String id, DefaultAction action, String text, String remedy) {
+        this.definition = new Definition(id, action, text, remedy);
     }
 
     @Override
     public Definition definition() {
         return definition;
+    }
+
+    @Override
+    public boolean isLoggedEachTime() {
+        return this == FIELD_REMOVED;
     }
 }

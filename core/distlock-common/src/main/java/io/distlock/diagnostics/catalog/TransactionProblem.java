@@ -2,11 +2,7 @@ package io.distlock.diagnostics.catalog;
 
 import static io.distlock.diagnostics.DefaultAction.ALWAYS_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
-import static io.distlock.diagnostics.DefaultAction.RECURRING;
-import static io.distlock.diagnostics.DefaultAction.REJECT;
-import static io.distlock.diagnostics.DefaultAction.REJECTED_BY_ID;
-import static io.distlock.diagnostics.DefaultAction.STRICT;
-import static io.distlock.diagnostics.DefaultAction.STRICT_OR_SERVICES;
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
 import io.distlock.diagnostics.DefaultAction;
@@ -25,7 +21,6 @@ public enum TransactionProblem implements Problem {
     OTHER_LOCK_LIBRARY(
             "txn.other-lock-library",
             WARN,
-            "txn.autoconfigure.incoming.OtherLockLibraries",
             "This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released before"
                     + " the changes commit, so its next holder can read old rows and overwrite an update.",
             "Where it protects database changes, use @DistributedLock, which is held until the outcome."),
@@ -37,7 +32,6 @@ public enum TransactionProblem implements Problem {
     NOTHING_TO_COORDINATE(
             "txn.nothing-to-coordinate",
             WARN,
-            "txn.autoconfigure.advice.NothingToCoordinateCheck",
             "The application has @DistributedTransaction methods, but nothing to coordinate besides one local database. A rollback does"
                     + " not undo calls to other services.",
             "If it calls any, set distlock.txn.services and distlock.txn.secret, and check their indentation and profile. Otherwise,"
@@ -50,7 +44,6 @@ public enum TransactionProblem implements Problem {
     MISPLACED_SERVICES(
             "txn.misplaced-services",
             WARN,
-            "txn.autoconfigure.IncompleteSettings",
             "%s is set, but distlock.txn.services is not, so a rollback does not undo calls to other services.",
             "Move the section 'txn' directly below 'distlock'."),
 
@@ -62,7 +55,6 @@ public enum TransactionProblem implements Problem {
     DISABLED(
             "txn.disabled",
             WARN,
-            "txn.autoconfigure.DistributedTransactionDisabledAutoConfiguration",
             "distlock.txn.enabled is false: methods with @DistributedTransaction run without their transactions",
             ""),
 
@@ -74,7 +66,6 @@ public enum TransactionProblem implements Problem {
     MEMORY_LOG(
             "txn.memory-log",
             NEVER_REJECTED,
-            "txn.autoconfigure.MemoryDecisionLogFactory",
             "Decisions of distributed transactions are kept in memory: a crash leaves prepared branches in doubt",
             ""),
 
@@ -87,7 +78,6 @@ public enum TransactionProblem implements Problem {
     TEST_DEFAULTS(
             "txn.test-defaults",
             NEVER_REJECTED,
-            "txn.autoconfigure.testcontext.TestDefaults",
             "In this test, transactions are neither propagated to other services nor accepted from them.",
             "Set distlock.txn.secret to test with real services."),
 
@@ -95,7 +85,6 @@ public enum TransactionProblem implements Problem {
     BUSINESS_KEY_FAILED(
             "txn.business-key-failed",
             WARN,
-            "txn.autoconfigure.interceptor.BusinessKey",
             "%s runs without a business key: %s.",
             "Use ?. in businessKey for values that can be null"),
 
@@ -108,7 +97,6 @@ public enum TransactionProblem implements Problem {
     MANUAL_BINDING(
             "txn.manual-binding",
             NEVER_REJECTED,
-            "txn.autoconfigure.manager.ManualBindingCheck",
             "Transaction '%s' does not join transaction '%s', which was bound with TransactionCoordinator.bind. Its writes stay if that"
                     + " transaction rolls back.",
             "Replace begin and bind with TransactionCoordinator.run. If a participant stores its own state in this transaction, use the"
@@ -121,7 +109,6 @@ public enum TransactionProblem implements Problem {
     NOT_ENDED(
             "txn.not-ended",
             NEVER_REJECTED,
-            "txn.autoconfigure.manager.OverdueTransactionCheck",
             "Transaction '%s' (%s) from TransactionCoordinator.begin is still open after its deadline, and its branches keep their"
                     + " reservations and locks.",
             "Call commit() or rollback() on every path, or use TransactionCoordinator.run. If the work is only slow, raise the timeout of"
@@ -136,8 +123,7 @@ public enum TransactionProblem implements Problem {
      */
     COMMITTED_DESPITE_EXCEPTION(
             "txn.committed-despite-exception",
-            REJECTED_BY_ID,
-            "txn.autoconfigure.interceptor.DistributedTransactionInterceptor",
+            WARN,
             "%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default.",
             "Set rollbackFor = Exception.class, or noRollbackFor if this is intended",
             "%s threw the checked exception %s, and its @DistributedTransaction has no rollback rules, so it rolls back instead of committing."),
@@ -153,7 +139,6 @@ public enum TransactionProblem implements Problem {
     HIDDEN_EXCEPTION(
             "txn.hidden-exception",
             WARN,
-            "txn.autoconfigure.interceptor.HiddenExceptionCheck",
             "%s threw %s, but a fallback or other advice on that method returned a result instead. The exception therefore does not roll back"
                     + " the writes of its distributed transaction.",
             "Move the fallback to a method of another bean that calls this one. If the writes should commit, list the exception in"
@@ -172,7 +157,6 @@ public enum TransactionProblem implements Problem {
     WRITE_AFTER_ROLLBACK(
             "txn.write-after-rollback",
             WARN,
-            "txn.autoconfigure.interceptor.HiddenExceptionCheck",
             "%s returned a result, but the writes of a retry, fallback or other advice on it are lost: its distributed transaction was already"
                     + " marked for rollback.",
             "Move that advice to a method of another bean that calls this one."
@@ -188,8 +172,7 @@ public enum TransactionProblem implements Problem {
      */
     LOST_WRITE(
             "txn.lost-write",
-            REJECT,
-            "txn.autoconfigure.interceptor.LostWriteCheck",
+            REJECTED,
             "The writes of a %s on %s are lost. Its distributed transaction cannot commit, because %s.",
             "Move that advice to a method of another bean that calls this one, or let a fallback write with REQUIRES_NEW."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -203,7 +186,6 @@ public enum TransactionProblem implements Problem {
     FAILED_ATTEMPT_COMMITS(
             "txn.failed-attempt-commits",
             WARN,
-            "txn.autoconfigure.interceptor.FailedAttemptCheck",
             "%s threw %s and was retried in the same distributed transaction. The work of the failed attempt commits too, so it can be stored twice.",
             "Let that exception roll back, and add @Transactional with joined connections, or move the retry to a caller in another bean."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -219,7 +201,6 @@ public enum TransactionProblem implements Problem {
     RETRY_IN_DOUBT(
             "txn.retry-in-doubt",
             WARN,
-            "txn.autoconfigure.interceptor.InDoubtRetryCheck",
             "@Retryable on %s also retries a transaction whose outcome is unknown, so its work can commit twice.",
             "List %s in excludes, or make the method @Idempotent."),
 
@@ -233,7 +214,6 @@ public enum TransactionProblem implements Problem {
     RETRY_SKIPS_WORK(
             "txn.retry-skips-work",
             WARN,
-            "txn.autoconfigure.interceptor.SkippedWorkCheck",
             "A retry of %s has not repeated work that was rolled back with an earlier attempt: %s.",
             "Let each attempt do all the work, and reload every entity that it changes, because a rollback detaches them."
                     + " Ignore this problem if the retry no longer needs that work."),
@@ -242,7 +222,6 @@ public enum TransactionProblem implements Problem {
     INCOMPLETE_FUTURE(
             "txn.incomplete-future",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.interceptor.DistributedTransactionInterceptor",
             "%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not undone.",
             "Do the work in the method, and return CompletableFuture.completedFuture(result)"),
 
@@ -252,8 +231,7 @@ public enum TransactionProblem implements Problem {
      */
     WRONG_IN_DOUBT_EXCEPTION(
             "txn.wrong-in-doubt-exception",
-            STRICT,
-            "txn.autoconfigure.interceptor.InDoubtCatchCheck",
+            REJECTED,
             "%s.%s catches %s, but @DistributedTransaction methods throw %s.",
             "Change the import, or use InDoubtFailure.find(exception), which recognizes both."),
 
@@ -268,8 +246,7 @@ public enum TransactionProblem implements Problem {
      */
     INSIDE_LOCAL_TRANSACTION(
             "txn.inside-local-transaction",
-            STRICT_OR_SERVICES,
-            "txn.autoconfigure.manager.DistributedTransactionManager",
+            REJECTED,
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
@@ -283,7 +260,6 @@ public enum TransactionProblem implements Problem {
     NEW_INSIDE_LOCAL_TRANSACTION(
             "txn.new-inside-local-transaction",
             WARN,
-            "txn.autoconfigure.manager.DistributedTransactionManager",
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
@@ -292,7 +268,6 @@ public enum TransactionProblem implements Problem {
     OTHER_DECISION_LOG(
             "txn.other-decision-log",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.manager.DistributedTransactionManager",
             "'%s' asks for decision log '%s', but would join transaction '%s' (%s), whose log is '%s';",
             "give both the same log, or use REQUIRES_NEW"),
 
@@ -304,7 +279,6 @@ public enum TransactionProblem implements Problem {
     NESTED(
             "txn.nested",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.manager.DistributedTransactionManager",
             "A distributed transaction cannot be nested: a prepared branch cannot be undone in part",
             ""),
 
@@ -315,7 +289,6 @@ public enum TransactionProblem implements Problem {
     CALLBACK_THREAD_LOCAL(
             "txn.callback-thread-local",
             WARN,
-            "txn.autoconfigure.synchronization.CallbackThreadLocals",
             "The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly"
                     + " on another thread. It can miss that value, or leave it on the first thread.",
             "Pass the value in the callback or its event, and clean up the thread in beforeCompletion."),
@@ -328,8 +301,7 @@ public enum TransactionProblem implements Problem {
      */
     LOCK_WAIT_TIMEOUT(
             "txn.lock-wait-timeout",
-            RECURRING,
-            "txn.xa.ConnectionLockWait",
+            NEVER_REJECTED,
             "Transaction %s timed out waiting for a row lock; its limit is %s ms.",
             "If the row is in high demand, shorten the transactions or raise distlock.txn.lock-wait in the service that owns the row. If"
                     + " transactions wait for each other, make them call services and update rows in the same order. A longer limit does not help if"
@@ -339,7 +311,6 @@ public enum TransactionProblem implements Problem {
     CONNECTION_CUT_OFF(
             "txn.connection-cut-off",
             ALWAYS_REJECTED,
-            "txn.xa.BranchConnection",
             "Connection of %s was cut off: %s.",
             "Set the timeout of its annotation, or distlock.txn.timeout"),
 
@@ -350,7 +321,6 @@ public enum TransactionProblem implements Problem {
     ENDED_BY_APPLICATION(
             "txn.ended-by-application",
             ALWAYS_REJECTED,
-            "txn.xa.PostgresWork",
             "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed that"
                     + " way remain, and the rest rolls back.",
             "Let the distributed transaction complete it"),
@@ -363,7 +333,6 @@ public enum TransactionProblem implements Problem {
     IGNORED_SQL_ERROR(
             "txn.ignored-sql-error",
             ALWAYS_REJECTED,
-            "txn.xa.PostgresWork",
             "The database aborted the transaction after an error that the application ignored",
             ""),
 
@@ -371,7 +340,6 @@ public enum TransactionProblem implements Problem {
     TOO_MANY_BRANCHES(
             "txn.too-many-branches",
             ALWAYS_REJECTED,
-            "txn.engine.BranchCounter",
             "%s has %s branches already, which is the limit.",
             "Each @Try call is a branch, and so is each remote call that wrote, failed or is in progress: pass a list to one call instead"
                     + " of calling once per item"),
@@ -383,24 +351,27 @@ public enum TransactionProblem implements Problem {
     ENTITY_MANAGER_OUTSIDE_TRANSACTION(
             "txn.entity-manager-outside-transaction",
             ALWAYS_REJECTED,
-            "txn.autoconfigure.manager.UnboundEntityManagers",
             "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;",
             "move it into a method with @Transactional, also where it only reads");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    TransactionProblem(String id, DefaultAction action, String logger, String text, String remedy) {
-        this(id, action, logger, text, remedy, text);
+    TransactionProblem(String id, DefaultAction action, String text, String remedy) {
+        this(id, action, text, remedy, text);
     }
 
-    TransactionProblem(
-            String id, DefaultAction action, String logger, String text, String remedy, String rejectedText) {
-        this.definition = new Definition(id, action, logger, text, remedy, rejectedText);
+    TransactionProblem(String id, DefaultAction action, String text, String remedy, String rejectedText) {
+        this.definition = new Definition(id, action, text, remedy, rejectedText);
     }
 
     @Override
     public Definition definition() {
         return definition;
+    }
+
+    @Override
+    public boolean isLoggedEachTime() {
+        return this == LOCK_WAIT_TIMEOUT;
     }
 }

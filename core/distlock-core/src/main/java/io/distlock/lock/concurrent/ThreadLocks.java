@@ -38,7 +38,7 @@ public final class ThreadLocks {
     private static final ThreadLocal<@Nullable Map<Slot, Holding>> HELD = new ThreadLocal<>();
 
     /** Shared, so that code which creates an instance for each use warns only once. */
-    private static final Problems DEFAULT_PROBLEMS = Problems.withDefaults(false);
+    private static final Problems DEFAULT_PROBLEMS = Problems.withDefaults();
 
     private record Slot(LockManager manager, LockKey key) {}
 

@@ -62,7 +62,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
     private final KeyQueues queues;
     private final Runnable afterClose;
     private final AtomicInteger waiting = new AtomicInteger();
-    private volatile Problems problems = Problems.withDefaults(false);
+    private volatile Problems problems = Problems.withDefaults();
     private final AtomicBoolean ending = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 

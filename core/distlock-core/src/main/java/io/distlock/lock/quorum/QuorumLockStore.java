@@ -58,7 +58,7 @@ public final class QuorumLockStore implements LockStore {
     private final DeadHolderDetector detector;
     private final ReacquireDelay reacquireDelay;
     private final Runnable afterClose;
-    private volatile KeyCountCheck keys = new KeyCountCheck(Problems.withDefaults(false));
+    private volatile KeyCountCheck keys = new KeyCountCheck(Problems.withDefaults());
 
     QuorumLockStore(
             Register register,

@@ -65,7 +65,7 @@ final class MovedNameCheck implements RedisConnectionStateListener, TimerTask {
     /** Covers all open connections of the client, because a connection announces its address before its opener can add a listener. */
     private final Map<Object, Peer> peers = new ConcurrentHashMap<>();
 
-    private volatile Problems problems = Problems.withDefaults(false);
+    private volatile Problems problems = Problems.withDefaults();
     private volatile long responsesAtLastCheck;
     private volatile boolean closed;
 

@@ -44,7 +44,7 @@ public final class DistlockLockProvider implements ExtensibleLockProvider {
     private static final Duration LEASE_MIN = Duration.ofMillis(100);
 
     private final LockManager locks;
-    private volatile Problems problems = Problems.withDefaults(false);
+    private volatile Problems problems = Problems.withDefaults();
     private final Function<Duration, CompletableFuture<Void>> timer;
 
     private final boolean hasFullLease;

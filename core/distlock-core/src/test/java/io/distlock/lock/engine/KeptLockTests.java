@@ -253,7 +253,7 @@ class KeptLockTests {
                 return Set.of(LockCapability.HINTS);
             }
         });
-        Problems problems = Problems.withDefaults(false);
+        Problems problems = Problems.withDefaults();
         List<Problem> reported = new ArrayList<>();
         problems.counts().observe((key, count) -> reported.add(key.problem()));
         engine.reportTo(problems);

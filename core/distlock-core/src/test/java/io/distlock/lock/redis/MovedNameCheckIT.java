@@ -44,7 +44,6 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -257,7 +256,7 @@ class MovedNameCheckIT {
 
         private final Map<ProblemCounts.Key, Long> counts = new ConcurrentHashMap<>();
         private final Problems problems = new Problems(
-                () -> new ActionPolicy(Map.of("*", Action.REJECT), Optional.of(true), false),
+                () -> new ActionPolicy(Map.of("*", Action.REJECT), true),
                 (message, remedy) -> new IllegalStateException(message),
                 System::nanoTime);
 

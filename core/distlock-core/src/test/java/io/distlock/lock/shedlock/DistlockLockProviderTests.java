@@ -90,7 +90,7 @@ class DistlockLockProviderTests {
 
     @Test
     void lockAtLeastForIsReportedOnlyBeyondADay() {
-        Problems problems = Problems.withDefaults(false);
+        Problems problems = Problems.withDefaults();
         List<Problem> reported = new ArrayList<>();
         problems.counts().observe((key, count) -> reported.add(key.problem()));
         one.reportTo(problems);
@@ -261,7 +261,7 @@ class DistlockLockProviderTests {
 
     @Test
     void extensionIsReportedOnlyBeyondAFullLease() {
-        Problems problems = Problems.withDefaults(true);
+        Problems problems = Problems.withDefaults();
         List<Problem> reported = new ArrayList<>();
         problems.counts().observe((key, count) -> reported.add(key.problem()));
         one.reportTo(problems);

@@ -94,7 +94,7 @@ public final class TransactionProblems {
     public Problems application() {
         Problems current = problems;
         if (current == null) {
-            current = Problems.withDefaults(false);
+            current = Problems.withDefaults();
             problems = current;
         }
         return current;

@@ -50,7 +50,7 @@ public final class MessageRelay {
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final RelayWarnings backlogWarnings;
-    private volatile Problems problems = Problems.withDefaults(false);
+    private volatile Problems problems = Problems.withDefaults();
     private final Semaphore signal = new Semaphore(0);
 
     private volatile @Nullable Run current;

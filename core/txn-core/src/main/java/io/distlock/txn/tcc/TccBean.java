@@ -72,7 +72,7 @@ public final class TccBean {
      * @throws IllegalArgumentException if the class is not as {@link TccParticipant} and {@link Try} say
      */
     public static TccBean of(Class<?> type, Supplier<?> target, LocalTransactions transactions, TccOptions options) {
-        return new TccBean(type, target, transactions, options, null, Problems.withDefaults(options.strict()));
+        return new TccBean(type, target, transactions, options, null, Problems.withDefaults());
     }
 
     /**
@@ -86,11 +86,11 @@ public final class TccBean {
             LocalTransactions transactions,
             TccOptions options,
             DatabaseRouting routing) {
-        return new TccBean(type, target, transactions, options, routing, Problems.withDefaults(options.strict()));
+        return new TccBean(type, target, transactions, options, routing, Problems.withDefaults());
     }
 
     /**
-     * Creates a bean that reports to the application instead of following {@link TccOptions#strict}. Internal.
+     * Creates a bean that reports to the application instead of following system properties. Internal.
      *
      * @hidden
      */

@@ -8,11 +8,10 @@ import java.time.Duration;
  * @param argumentsLengthMax how long the recorded arguments of one try may be, in characters of JSON; 64 to 1048576
  * @param statementTimeout how long a statement on a branch's row may wait, for example for the row's other user; whole seconds, 1 s to
  *     1 h
- * @param strict whether a try is rejected, instead of logging a warning, if an argument would not reach confirm and cancel unchanged
  * @param callTimeout how long other processes wait for a running compensating step with {@link Fence#INTENT}, or for its cancel, before they
  *     assume a crash; positive
  */
-public record TccOptions(int argumentsLengthMax, Duration statementTimeout, boolean strict, Duration callTimeout) {
+public record TccOptions(int argumentsLengthMax, Duration statementTimeout, Duration callTimeout) {
 
     private static final int ARGUMENTS_LENGTH_MIN = 64;
     private static final int ARGUMENTS_LENGTH_MAX = 1024 * 1024;
@@ -33,9 +32,9 @@ public record TccOptions(int argumentsLengthMax, Duration statementTimeout, bool
         }
     }
 
-    /** Options that are not strict, with a call timeout of 10 seconds. */
+    /** Options with a call timeout of 10 seconds. */
     public TccOptions(int argumentsLengthMax, Duration statementTimeout) {
-        this(argumentsLengthMax, statementTimeout, false, Duration.ofSeconds(10));
+        this(argumentsLengthMax, statementTimeout, Duration.ofSeconds(10));
     }
 
     /** 16384 characters, 10 seconds. */
@@ -44,18 +43,14 @@ public record TccOptions(int argumentsLengthMax, Duration statementTimeout, bool
     }
 
     public TccOptions withArgumentsLengthMax(int value) {
-        return new TccOptions(value, statementTimeout, strict, callTimeout);
+        return new TccOptions(value, statementTimeout, callTimeout);
     }
 
     public TccOptions withStatementTimeout(Duration value) {
-        return new TccOptions(argumentsLengthMax, value, strict, callTimeout);
-    }
-
-    public TccOptions withStrict(boolean value) {
-        return new TccOptions(argumentsLengthMax, statementTimeout, value, callTimeout);
+        return new TccOptions(argumentsLengthMax, value, callTimeout);
     }
 
     public TccOptions withCallTimeout(Duration value) {
-        return new TccOptions(argumentsLengthMax, statementTimeout, strict, value);
+        return new TccOptions(argumentsLengthMax, statementTimeout, value);
     }
 }

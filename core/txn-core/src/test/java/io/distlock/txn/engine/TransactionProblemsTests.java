@@ -25,7 +25,7 @@ class TransactionProblemsTests {
 
     @BeforeEach
     void reject() {
-        rig.problems().reportTo(Problems.withDefaults(true));
+        rig.problems().reportTo(Problems.withDefaults());
     }
 
     @Test

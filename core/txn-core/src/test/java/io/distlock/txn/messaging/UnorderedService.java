@@ -30,7 +30,7 @@ final class UnorderedService implements AutoCloseable {
 
     final PartitionedBroker broker;
     final UnorderedPromises promises;
-    final Problems problems = Problems.withDefaults(false);
+    final Problems problems = Problems.withDefaults();
 
     private final Simulation simulation;
     private final UnorderedRelayBug bug;

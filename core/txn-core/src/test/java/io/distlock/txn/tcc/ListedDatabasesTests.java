@@ -19,7 +19,7 @@ class ListedDatabasesTests {
     @RegisterExtension
     final LoggedProblems logged = new LoggedProblems();
 
-    private final ListedDatabases databases = new ListedDatabases("Ledger", routing, Problems.withDefaults(false));
+    private final ListedDatabases databases = new ListedDatabases("Ledger", routing, Problems.withDefaults());
 
     @Test
     void keysAreNotReadForEveryTry() {

@@ -26,8 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract where a data source chooses the database by the tenant of its thread, and others call without one. */
 class RoutedParticipantTests extends LedgerContract {
@@ -157,11 +155,10 @@ class RoutedParticipantTests extends LedgerContract {
         assertThat(DATABASES.get("default").stateOf(branch)).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void tryInAnUnlistedDatabaseRunsWithOneWarning(boolean strict) throws Exception {
-        TccBean bean = ledger(TccOptions.defaults().withStrict(strict), () -> List.of("north"));
-        String entry = "unlisted-" + strict;
+    @Test
+    void tryInAnUnlistedDatabaseRunsWithOneWarning() throws Exception {
+        TccBean bean = ledger(TccOptions.defaults(), () -> List.of("north"));
+        String entry = "unlisted";
 
         List<String> warnings = routingWarnings(() -> {
             post(bean, new FakeTransaction(), "north", "listed");

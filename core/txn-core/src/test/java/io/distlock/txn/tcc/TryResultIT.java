@@ -43,7 +43,7 @@ class TryResultIT {
 
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
     private final List<String> journal = new CopyOnWriteArrayList<>();
-    private final Problems problems = Problems.withDefaults(true);
+    private final Problems problems = Problems.withDefaults();
 
     @BeforeAll
     static void start() throws Exception {

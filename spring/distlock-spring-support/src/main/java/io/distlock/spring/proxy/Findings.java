@@ -32,7 +32,7 @@ public final class Findings {
             return;
         }
         String subject = "@%s on %s".formatted(annotation.getSimpleName(), describe(element));
-        problems.report(
+        problems.reportAtStartup(
                 problem, Stream.concat(Stream.of(subject), Stream.of(arguments)).toArray());
     }
 

@@ -1,13 +1,9 @@
 package io.distlock.spring.settings;
 
-import io.distlock.diagnostics.Action;
 import io.distlock.diagnostics.ActionPolicy;
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.ConfigurationException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -21,8 +17,6 @@ import org.springframework.core.env.StandardEnvironment;
  * listeners, post-processors and the binding of properties need it before beans are created. Stateless.
  */
 public final class ApplicationProblems {
-
-    public static final String STRICT = "distlock.strict";
 
     private static final String BEAN = "distlockProblems";
     private static final String ENVIRONMENT = ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME;
@@ -57,23 +51,9 @@ public final class ApplicationProblems {
     }
 
     static ActionPolicy policyOf(Environment environment) {
-        boolean hasServices = !listOf(environment, "distlock.txn.services").isEmpty();
-        return new ActionPolicy(entriesOf(environment), BooleanProperty.read(environment, STRICT), hasServices);
-    }
-
-    /** An entry of several lists gets the strictest of their actions. */
-    private static Map<String, Action> entriesOf(Environment environment) {
-        Map<String, Action> entries = new HashMap<>();
-        for (Action action : Action.values()) {
-            listOf(environment, ActionPolicy.PREFIX + "." + action.key())
-                    .forEach(entry -> entries.put(normalized(entry), action));
-        }
-        return entries;
-    }
-
-    /** Also accepts the tag as it is copied from a log. */
-    private static String normalized(String entry) {
-        return entry.toLowerCase(Locale.ROOT).replaceAll("^\\[?(distlock:)?|]$", "");
+        return ActionPolicy.of(
+                name -> listOf(environment, name),
+                BooleanProperty.read(environment, ActionPolicy.STRICT).orElse(true));
     }
 
     static List<String> listOf(Environment environment, String property) {

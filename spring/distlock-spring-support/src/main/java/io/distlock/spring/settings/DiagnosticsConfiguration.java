@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 
-/** Reports the build, checks {@code distlock.diagnostics}, and counts problems. Each starter imports it, and Spring applies it once. */
+/** Reports the build, checks {@code distlock.diagnostics}, and collects and counts problems. Each starter imports it, and Spring applies it once. */
 @Configuration(proxyBeanMethods = false)
 @ImportRuntimeHints(DiagnosticsConfiguration.Hints.class)
 public class DiagnosticsConfiguration {
@@ -26,6 +26,11 @@ public class DiagnosticsConfiguration {
     @Bean
     static BeanFactoryPostProcessor distlockBuildLog() {
         return beans -> LoggerFactory.getLogger(Build.class).info("Using {}", Build.CURRENT.description());
+    }
+
+    @Bean
+    static StartupCheck distlockStartupCheck(BeanFactory beans) {
+        return new StartupCheck(ApplicationProblems.of(beans));
     }
 
     @Bean

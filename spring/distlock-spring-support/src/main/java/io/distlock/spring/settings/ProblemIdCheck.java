@@ -31,13 +31,13 @@ record ProblemIdCheck(Environment environment) implements BeanFactoryPostProcess
                 .filter(problem -> problem.id().equals(entry))
                 .findFirst();
         if (!known.contains(entry)) {
-            problems.report(
+            problems.reportAtStartup(
                     ConfigProblem.UNKNOWN_PROBLEM,
                     action.key(),
                     entry,
                     NearestName.closest(entry, known).orElseThrow());
-        } else if (named.isPresent() && !ActionPolicy.allows(named.get(), entry, action)) {
-            problems.report(
+        } else if (named.isPresent() && !ActionPolicy.allows(named.get(), action)) {
+            problems.reportAtStartup(
                     ConfigProblem.FIXED_ACTION,
                     action.key(),
                     entry,

@@ -1,5 +1,6 @@
 package io.distlock.spring.settings;
 
+import io.distlock.diagnostics.ActionPolicy;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                 .distinct()
                 .collect(Collectors.joining(" "));
         if (!unknown.isEmpty()) {
-            ApplicationProblems.of(beans).report(ConfigProblem.UNKNOWN_PROPERTY, unknown);
+            ApplicationProblems.of(beans).reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, unknown);
         }
     }
 
@@ -86,7 +87,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
         boolean isIn(List<KnownProperty> known) {
             List<String> elements = elements();
-            return name.equals(ApplicationProblems.STRICT)
+            return name.equals(ActionPolicy.STRICT)
                     || known.stream()
                             .anyMatch(property ->
                                     isVariable() ? property.matchesVariable(name) : property.matches(elements));

@@ -17,7 +17,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -107,8 +106,7 @@ class ApplicationProblemsTests {
     @Test
     void recurringProblemIsLoggedAtALimitedRate() {
         AtomicLong now = new AtomicLong();
-        Problems problems = new Problems(
-                () -> new ActionPolicy(Map.of(), Optional.empty(), false), ConfigurationException::new, now::get);
+        Problems problems = new Problems(() -> new ActionPolicy(Map.of(), true), ConfigurationException::new, now::get);
         Problem recurring = problem("calls.participant-without-status");
 
         assertThat(IntStream.range(0, 150).filter(i -> problems.warn(recurring, "branch")))

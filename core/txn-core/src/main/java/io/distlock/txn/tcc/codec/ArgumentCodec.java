@@ -130,7 +130,7 @@ public final class ArgumentCodec {
     /**
      * Makes the record and reads it once, so that what cannot be read later fails now, and what would change is reported.
      *
-     * @throws IllegalArgumentException if it cannot be made or read, is too long, or differs in strict mode
+     * @throws IllegalArgumentException if it cannot be made or read, is too long, or would be restored with other values
      */
     public String encode(List<? extends @Nullable Object> arguments) {
         Encoded encoded = encodeAndCompare(arguments);

@@ -33,7 +33,7 @@ public final class ReplayCodec {
         this.type = ArgumentCodec.types().constructType(type);
         this.lengthMax = lengthMax;
         this.codec = new ArgumentCodec(
-                name, List.of(this.type), lengthMax, new ArgumentWarnings(name, Problems.withDefaults(false)));
+                name, List.of(this.type), lengthMax, new ArgumentWarnings(name, Problems.withDefaults()));
     }
 
     /** Returns why values of the type can never be restored, if that is known. */

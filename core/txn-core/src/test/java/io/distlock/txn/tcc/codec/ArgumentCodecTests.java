@@ -177,7 +177,7 @@ class ArgumentCodecTests {
     }
 
     private static ArgumentCodec strictCodec(List<JavaType> types, int lengthMax) {
-        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults(true)));
+        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults()));
     }
 
     private static ArgumentCodec codec(Class<?>... types) {

@@ -342,7 +342,7 @@ class ArgumentTypesTests {
                 "p",
                 List.of(ArgumentCodec.types().constructType(type)),
                 1000,
-                new ArgumentWarnings("p", Problems.withDefaults(false)));
+                new ArgumentWarnings("p", Problems.withDefaults()));
     }
 
     private void refuse(Object argument, String where) {
@@ -362,7 +362,7 @@ class ArgumentTypesTests {
     }
 
     private static ArgumentCodec strictCodec(List<JavaType> types, int lengthMax) {
-        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults(true)));
+        return new ArgumentCodec("p", types, lengthMax, new ArgumentWarnings("p", Problems.withDefaults()));
     }
 
     private static ArgumentCodec codec(Class<?> type) {

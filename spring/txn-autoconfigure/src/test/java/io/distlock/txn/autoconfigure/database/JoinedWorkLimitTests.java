@@ -56,7 +56,7 @@ class JoinedWorkLimitTests {
     private JoinedWorkLimit limitFor(int connections) {
         pool.setMaximumPoolSize(connections);
         JoinedWorkLimit limit = new JoinedWorkLimit(pool);
-        limit.leaveRoomForParticipants(Problems.withDefaults(false));
+        limit.leaveRoomForParticipants(Problems.withDefaults());
         return limit;
     }
 }

@@ -29,7 +29,7 @@ class CancelledReplicationIT {
             pool.setDataSource(server.dataSource());
             JdbcTemplate jdbc = new JdbcTemplate(pool);
             SpringLocalTransactions transactions = new SpringLocalTransactions(
-                    "transactionManager", new JdbcTransactionManager(pool), pool, null, Problems.withDefaults(false));
+                    "transactionManager", new JdbcTransactionManager(pool), pool, null, Problems.withDefaults());
             FutureTask<Integer> commit = new FutureTask<>(() -> transactions.inTransaction(connection -> write(jdbc)));
             new Thread(commit, "commit").start();
 

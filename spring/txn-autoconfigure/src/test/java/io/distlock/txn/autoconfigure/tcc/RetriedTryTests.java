@@ -149,10 +149,7 @@ class RetriedTryTests {
         factory.setFrozen(true);
         try {
             RetriedTryAdvisor.addTo(
-                    factory.getProxy(),
-                    Points.class,
-                    () -> fail("not needed at startup"),
-                    Problems.withDefaults(false));
+                    factory.getProxy(), Points.class, () -> fail("not needed at startup"), Problems.withDefaults());
         } finally {
             logger.setLevel(null);
         }

@@ -58,7 +58,7 @@ class TccPostgresIT {
         }
         PGSimpleDataSource readOnly = (PGSimpleDataSource) postgres.dataSource();
         readOnly.setOptions("-c default_transaction_read_only=on");
-        Problems problems = Problems.withDefaults(false);
+        Problems problems = Problems.withDefaults();
         SpringLocalTransactions transactions = new SpringLocalTransactions(
                 "manager",
                 new JdbcTransactionManager(readOnly),

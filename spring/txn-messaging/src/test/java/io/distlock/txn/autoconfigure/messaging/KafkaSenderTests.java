@@ -183,7 +183,7 @@ class KafkaSenderTests {
                 new DefaultKafkaProducerFactory<>(config),
                 (settings, bytes) -> producers.get(),
                 opener,
-                Problems.withDefaults(false));
+                Problems.withDefaults());
     }
 
     private static final class StubProducer extends MockProducer<byte[], byte[]> {

@@ -163,7 +163,7 @@ public final class HttpBranchAutoConfiguration {
             HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
         return new PropagationPolicy(
                 properties.including(common),
-                BooleanProperty.read(environment, ApplicationProblems.STRICT).orElse(false));
+                BooleanProperty.read(environment, "distlock.strict").orElse(false));
     }
 
     @Bean
@@ -220,7 +220,7 @@ public final class HttpBranchAutoConfiguration {
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
         boolean probesFirst =
-                BooleanProperty.read(environment, ApplicationProblems.STRICT).orElseGet(policy::coversAllClients);
+                BooleanProperty.read(environment, "distlock.strict").orElseGet(policy::coversAllClients);
         Map<String, BranchCaller.Callee> callees = new HashMap<>();
         runtimes(settings).forEach((name, runtime) -> {
             HttpTarget target = settings.targets().named(name);

@@ -40,7 +40,7 @@ public final class TargetClients implements AutoCloseable {
     private final ThreadLocal<@Nullable BranchCall> current = new ThreadLocal<>();
 
     TargetClients(Supplier<@Nullable SslBundles> bundles) {
-        this(bundles, null, Problems.withDefaults(false));
+        this(bundles, null, Problems.withDefaults());
     }
 
     /** @param bundleOfClients name of the one that all HTTP clients of the application use, if there is one */

@@ -61,7 +61,7 @@ class CommandProxyTests {
                     return base;
                 },
                 OrderTracing.NONE,
-                new PlainTextWarning("shop", false, Problems.withDefaults(false)));
+                new PlainTextWarning("shop", false, Problems.withDefaults()));
     }
 
     @AfterEach

@@ -39,7 +39,7 @@ class HttpOrdersTests {
             clients,
             () -> (target, base) -> addresses.remove(),
             OrderTracing.NONE,
-            new PlainTextWarning("shop", false, Problems.withDefaults(false)));
+            new PlainTextWarning("shop", false, Problems.withDefaults()));
     private Gateway living;
     private final Socket nobody = new Socket();
     private URI dead;

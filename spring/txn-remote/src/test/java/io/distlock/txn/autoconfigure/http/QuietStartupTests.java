@@ -92,7 +92,7 @@ class QuietStartupTests {
 
     @Test
     void discoveredInstanceOnAnotherHostIsReportedOnceWhenItResponds() {
-        PlainTextWarning warning = new PlainTextWarning("order", false, Problems.withDefaults(false));
+        PlainTextWarning warning = new PlainTextWarning("order", false, Problems.withDefaults());
 
         warning.responded("stock", "0:0:0:0:0:0:0:1");
         assertThat(warnings.list).isEmpty();

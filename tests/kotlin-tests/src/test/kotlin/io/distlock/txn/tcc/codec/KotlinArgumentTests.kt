@@ -114,5 +114,5 @@ class KotlinArgumentTests {
         codec(T::class.java).decode("""{"version":1,"arguments":[$json]}""").single()
 
     private fun codec(type: Class<*>) =
-        ArgumentCodec("stock", listOf(ArgumentCodec.types().constructType(type)), 1000, ArgumentWarnings("stock", Problems.withDefaults(true)))
+        ArgumentCodec("stock", listOf(ArgumentCodec.types().constructType(type)), 1000, ArgumentWarnings("stock", Problems.withDefaults()))
 }

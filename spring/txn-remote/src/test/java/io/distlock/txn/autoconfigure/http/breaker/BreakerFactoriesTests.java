@@ -14,7 +14,7 @@ class BreakerFactoriesTests {
 
     @Test
     void strictModeRejectsAFinalFactory() {
-        BreakerFactories factories = new BreakerFactories(() -> mock(BreakerRuns.class), Problems.withDefaults(true));
+        BreakerFactories factories = new BreakerFactories(() -> mock(BreakerRuns.class), Problems.withDefaults());
 
         assertThatThrownBy(() -> factories.postProcessAfterInitialization(new FinalFactory(), "breakers"))
                 .hasMessageContainingAll(CallProblem.BREAKER_FACTORY.tag(), "'breakers'");
