@@ -139,7 +139,8 @@ final class ProtocolProbe {
             statuses.add(response.statusCode());
         }
         // The secrets may differ, or a gateway may route only the application's own paths.
-        URI call = URI.create(path.isEmpty() ? base + "/" : base.getScheme() + "://" + base.getRawAuthority() + path);
+        // The dot keeps a path that starts with two slashes from naming a host.
+        URI call = base.resolve("/").resolve("." + (path.isEmpty() ? base.getRawPath() + "/" : path));
         HttpRequest.Builder options = HttpRequest.newBuilder(call)
                 .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
                 .header(RemoteHeaders.CONTEXT, OVERSIZED_CONTEXT);
