@@ -4,7 +4,6 @@ demo:
     Ctrl-C ends it. Starting the servers and four applications ...
 
 distlock:
-  strict: true
   store: quorum            # @DistributedLock and LockManager keep their locks in registers, too
   consensus:
     group: sample

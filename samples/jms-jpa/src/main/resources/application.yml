@@ -4,7 +4,6 @@ demo:
     Ctrl-C ends it. Starting a PostgreSQL, a broker and the service ...
 
 distlock:
-  strict: true
   txn:
     xa:
       enabled: true        # the DataSource and the ConnectionFactory of Spring Boot take part in transactions

@@ -11,7 +11,6 @@ demo:
     Ctrl-C ends it. Starting a Redis and the first process ...
 
 distlock:
-  strict: true
   lease-time: 5s           # a dead holder blocks others for so long; a living one renews. The default of 30s suits most services
   leader:
     importer:              # one process leads: LeadershipGrantedEvent and LeadershipRevokedEvent

@@ -1,5 +1,4 @@
 # Added to each service that the demo starts.
-distlock.strict: true
 server.address: 127.0.0.1
 spring.cloud.loadbalancer.cache.enabled: false # the addresses are static
 spring.main:

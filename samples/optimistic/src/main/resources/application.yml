@@ -4,7 +4,6 @@ demo:
     It ends by itself. Starting a Redis ...
 
 distlock:
-  strict: true
   locks:
     article:               # @DistributedLock(name = "article")
       max-attempts: 1000   # these editors do nothing but conflict. The default of 10 suits those who seldom do

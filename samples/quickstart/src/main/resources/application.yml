@@ -4,7 +4,6 @@ demo:
     Ctrl-C ends it. Starting a Redis and the stock service ...
 
 distlock:
-  strict: true
   lease-time: 5s           # a dead holder blocks others for so long; a living one renews. The default of 30s suits most services
   locks:
     stock:                 # @DistributedLock(name = "stock")

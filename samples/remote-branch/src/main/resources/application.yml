@@ -4,7 +4,6 @@ demo:
     Ctrl-C ends it. Starting a PostgreSQL and the two services ...
 
 distlock:
-  strict: true
   txn:
     log:
       type: jdbc

@@ -4,7 +4,6 @@ demo:
     It ends by itself. Starting a Redis and a PostgreSQL ...
 
 distlock:
-  strict: true
   txn:
     log:
       type: jdbc           # decisions commit together with the payments

@@ -12,7 +12,6 @@ spring:
       enabled: true   # a busy lock or a rollback responds with 409, and an unavailable store with 503
 
 distlock:
-  strict: true   # rejects mistakes that would otherwise only log a warning
   store: redis   # for locks that name no store; with a connect string, the default would be ZooKeeper
   zookeeper:
     connect-string: localhost:2181

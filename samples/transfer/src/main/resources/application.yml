@@ -4,7 +4,6 @@ demo:
     It takes about a minute; Ctrl-C ends it. Starting two PostgreSQL servers and the service ...
 
 distlock:
-  strict: true
   txn:
     log:
       jdbc:                # decisions are kept in the database at spring.datasource, the one that is not only for savings

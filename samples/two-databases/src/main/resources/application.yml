@@ -4,7 +4,6 @@ demo:
     It ends by itself. Starting a PostgreSQL with both databases ...
 
 distlock:
-  strict: true
   txn:
     xa:
       enabled: true        # every DataSource bean takes part, also under @Transactional
