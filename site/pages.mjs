@@ -6,9 +6,6 @@ const output = process.argv[2];
 const CHINESE = 'docs/zh-CN/';
 const API_SOURCE = /^(?!samples\/|tests\/).*\/src\/main\/java\/(io\/distlock\/.+)\.java$/;
 
-/** The new place of each page and section that has moved. */
-const MOVED = JSON.parse(fs.readFileSync('site/moved.json', 'utf8'));
-
 /** The source file of each page of the site. It grows while links are adjusted. */
 const pending = new Map([['index.md', 'docs/README.md'], ['zh-CN/index.md', `${CHINESE}README.md`]]);
 
@@ -23,20 +20,6 @@ function pageOf(file, from) {
     const name = file.slice('docs/'.length);
     const isCopied = from.startsWith('zh-CN/') && !file.startsWith(CHINESE) && !fs.existsSync(CHINESE + name);
     return `${isCopied ? 'zh-CN/' : ''}${name}`.replace(/README\.md$/, 'index.md');
-}
-
-function linkTo(place) {
-    return `/${place.replace(/#|$/, '.md$&')}`;
-}
-
-/** Keeps the anchors of the sections that have left a page, each with a link to its new place. */
-function movedSections(page) {
-    const prefix = page.replace(/\.md$/, '#');
-    const links = Object.entries(MOVED).filter(([name]) => name.startsWith(prefix)).map(([name, place]) => {
-        const anchor = name.slice(prefix.length);
-        return `<span id="${anchor}"></span>[${anchor.replaceAll('-', ' ')}](${linkTo(place)})`;
-    });
-    return links.length === 0 ? '' : `\n---\n\nSections that have moved: ${links.join(', ')}.\n`;
 }
 
 function write(file, content) {
@@ -72,15 +55,7 @@ for (const [page, source] of pending) {
     const text = fs.readFileSync(source, 'utf8')
         .replace(/```[^]*?```|]\(([^)\s]+)\)/g, (match, link) => link ? `](${adjust(link, source, page)})` : match)
         .replace(/^- \[ ] /gm, '- ☐ ');
-    write(page, text + movedSections(page));
-}
-
-// A page that has moved as a whole remains as a list of links.
-for (const name of Object.keys(MOVED).filter(name => !name.includes('#'))) {
-    const [target] = MOVED[name].split('#');
-    const stub = (title, link) => `---\nsearch: false\n---\n\n# ${title}\n\n${link}\n`;
-    write(`${name}.md`, stub('This page has moved', `Continue on [its successor](${linkTo(MOVED[name])}).`) + movedSections(`${name}.md`));
-    write(`zh-CN/${name}.md`, stub('此页面已移动', `请前往[新页面](/zh-CN/${target}.md)。`));
+    write(page, text);
 }
 
 const INDEXES = ['docs/README.md', 'docs/reference/README.md'];

@@ -1,7 +1,7 @@
 /**
  * The application API for registers, whose changes a majority of independent servers agrees on.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.consensus;

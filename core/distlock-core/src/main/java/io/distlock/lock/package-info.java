@@ -1,7 +1,7 @@
 /**
  * Distributed locks as their users see them: requests, handles, the manager, the annotation and the exceptions.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock;

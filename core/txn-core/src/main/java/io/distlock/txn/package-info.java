@@ -1,7 +1,7 @@
 /**
  * Distributed transactions for users: begin, take part, commit, and what came of it.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.txn;

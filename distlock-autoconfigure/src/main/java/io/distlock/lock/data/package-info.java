@@ -1,7 +1,7 @@
 /**
  * Fencing of what an application writes with Spring Data.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.data;

@@ -1,7 +1,7 @@
 /**
  * Locks for the components of Spring Integration.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.integration;

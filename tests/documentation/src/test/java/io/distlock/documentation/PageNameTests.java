@@ -44,8 +44,7 @@ class PageNameTests {
                 .containsExactlyInAnyOrder(
                         Path.of("CHANGELOG.md"),
                         Path.of("docs/contributing/stored-formats.md"),
-                        Path.of("docs/operate/upgrading.md"),
-                        Path.of("docs/reference/older-releases.md"));
+                        Path.of("docs/operate/upgrading.md"));
     }
 
     private static boolean exists(MatchResult name) {

@@ -1,7 +1,7 @@
 /**
  * Acceptors that keep nothing: for tests and demonstrations.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.consensus.memory;

@@ -1,7 +1,7 @@
 /**
  * Acceptors on independent Redis servers.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.consensus.redis;

@@ -1,7 +1,7 @@
 /**
  * What a kind of server has to offer to be an acceptor.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.consensus.spi;

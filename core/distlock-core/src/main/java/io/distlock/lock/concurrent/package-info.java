@@ -1,7 +1,7 @@
 /**
  * Distributed locks behind the interface that the JDK has for locks.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.concurrent;

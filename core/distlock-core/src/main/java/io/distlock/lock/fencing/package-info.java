@@ -1,7 +1,7 @@
 /**
  * Checks of fencing tokens at the resource, where a late holder is stopped for good.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.fencing;

@@ -1,7 +1,7 @@
 /**
  * Leader election: one of several processes leads, as long as it holds a lock.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.leader;

@@ -1,7 +1,7 @@
 /**
  * Locks in registers that a majority of independent servers agrees on.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.quorum;

@@ -1,7 +1,7 @@
 /**
  * Semaphores: a bounded number of holders at once, each with a lease.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.semaphore;

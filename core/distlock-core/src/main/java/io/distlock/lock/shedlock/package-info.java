@@ -1,7 +1,7 @@
 /**
  * Locks for the jobs of ShedLock.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.shedlock;

@@ -1,7 +1,7 @@
 /**
  * Keeps locks in ZooKeeper, as queues of ephemeral nodes, on the {@code CuratorFramework} of the application.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.zookeeper;

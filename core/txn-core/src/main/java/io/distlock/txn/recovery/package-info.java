@@ -1,7 +1,7 @@
 /**
  * Finishes what coordinators left behind: decisions of the dead, branches in doubt, orders of an operator.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.txn.recovery;

@@ -1,7 +1,7 @@
 /**
  * What a decision log and a participant implement; only authors of those need it.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.txn.spi;

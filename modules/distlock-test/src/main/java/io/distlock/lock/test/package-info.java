@@ -1,7 +1,7 @@
 /**
  * Tests of code that uses distributed locks: processes on virtual time, faults of the store, and assertions.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.test;

@@ -1,7 +1,7 @@
 /**
  * Values that the application supplies to the expressions of annotations.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.spring.expression;

@@ -1,7 +1,7 @@
 /**
  * A decision log in the memory of one process, for tests: it forgets everything with the process.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.txn.log.memory;

@@ -1,7 +1,7 @@
 /**
  * Locks without servers in the tests of Spring Boot applications.
  *
- * <p>API: every public type here keeps working in later versions.
+ * <p>API: every public type.
  */
 @NullMarked
 package io.distlock.lock.test.autoconfigure;

@@ -15,8 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param retryInterval Time after which a failed delivery is first retried, and after which another instance takes over from a crashed one.
  *     At least one second.
  * @param ordered Whether messages with the same destination and key are first delivered in order, across transactions, instances and
- *     failures. A duplicate can arrive after later messages. Selects a stored format with two more tables, so all instances must be
- *     upgraded first.
+ *     failures. A duplicate can arrive after later messages. Selects a stored format with two more tables.
  */
 @ConfigurationProperties("distlock.txn.messages")
 public record TransactionalMessagesProperties(
