@@ -28,7 +28,7 @@ final class ConfigurationPage {
             | `distlock.txn.services`, `distlock.txn.secret` | The services that share transactions, with XA on their own pools, and the secret that signs their calls |
             | `distlock.txn.lock-wait` | How long a distributed transaction waits for a row |
             | `distlock.txn.idempotency.enabled`, `distlock.txn.messages.enabled` | Enable `@Idempotent` and transactional messages |
-            | `distlock.strict` | `true` rejects what is certainly wrong, instead of warning |
+            | `distlock.strict` | `false` turns [rejections](problems.md#strict-mode) into warnings, to list all problems in one run |
 
             Two names are easy to misread. `distlock.txn.xa.enabled` switches to [JTA](../transactions/jta.md), and XA does not need it. `distlock.txn.http.services` lists
             services without making your pools join.

@@ -20,13 +20,13 @@ final class ProblemsPage {
             ID. Outages, invalid values and annotations, and some reports about servers and libraries have no ID. For those, see
             [troubleshooting](../operate/troubleshooting.md).
 
-            To accept one problem and make another fatal, name them in `application.yml`:
+            To accept a problem that is rejected by default, and reject one that only warns, name them in `application.yml`:
 
             ```yaml
             distlock:
               diagnostics:
-                ignore: cache.put-stays
-                reject: joined.unknown-pool
+                warn: idempotency.same-name
+                reject: lock.null-in-key
             ```
 
             | List | Action |
@@ -36,40 +36,29 @@ final class ProblemsPage {
             | `distlock.diagnostics.reject` | Startup fails, or else the call or the commit, so that the transaction rolls back |
 
             An entry is an ID, a feature such as `joined.*`, or `*`. The most specific entry wins, also over [`distlock.strict`](#strict-mode). An entry in
-            several lists gets the strictest action. The actions "always rejected" and "never rejected" below do not change, except that the latter can be ignored.
-            No wildcard rejects a problem that is "rejected only by its exact ID".
+            several lists gets the strictest action. Without Spring, the lists and `distlock.strict` are system properties.
 
-            To find what needs attention before production, run your tests with everything rejected, and then accept what is intended:
-
-            ```yaml
-            distlock:
-              diagnostics:
-                reject: "*"
-                warn: lock.collection-key
-            ```
-
+            Each problem logs as `io.distlock.problems.<id>`, for up to 1,000 subjects or, if it is logged each time, 100 lines per minute.
             The counter `distlock.problems` has the tags `id` and `action`, and also counts ignored problems and the repeats that a check sees. It appears with the first problem.
-            A problem that is always rejected
-            counts when it ends a transaction. Each problem logs up to 1,000 subjects or, if it is logged each time, 100 lines per minute.
+            A problem that is always rejected counts when it ends a transaction.
 
             ## Strict mode
 
-            `distlock.strict=true` turns the warnings about what is certainly wrong into startup failures or rejected calls. Examples are an unknown property, an
-            annotation without effect, and a lock inside a `REPEATABLE READ` transaction.
+            `distlock.strict` is true by default, so distlock rejects code and settings that ordinarily cause a wrong result. Each rejection names its cause, its remedy
+            and the line that accepts it. Startup reports all its rejections at once, before any server, listener or scheduler starts.
 
-            The property has three states. **`false` is not the default**: it turns off rejections that `distlock.txn.services` enables. The entries below
-            state their action in these terms:
+            Each problem has one of four actions:
 
-            | Action of the problem | Unset | `true` | `false` |
+            | Action | Applies to | With `distlock.strict=false` | The lists can |
             |---|---|---|---|
-            | Rejected in strict mode | Warning | Rejected | Warning |
-            | Rejected in strict mode, and with a list of services | Rejected with `distlock.txn.services` | Rejected | Warning |
-            | Rejected with a list of services | Rejected with `distlock.txn.services` | Rejected with `distlock.txn.services` | Warning |
+            | Always rejected | Work that could never commit | Rejected | Change nothing |
+            | Rejected | An observed fact that ordinarily causes a wrong result | Warning | Warn or ignore |
+            | Warning | A risk that correct programs can take | Warning | Reject or ignore |
+            | Never rejected | A problem whose rejection would come too late, or do harm | Warning | Ignore |
 
-            Other warnings remain warnings, because correct programs can cause them.
-
-            The property also has two effects on calls. With `true`, transactions propagate through [every supported client](../services/clients.md). With `false`, a
-            service is not [probed](service-calls.md#probes) before its first call.
+            To list all problems of an existing application in one run, run its tests with `distlock.strict=false`. Resolve or accept each problem, and then remove the
+            property: **while it is false, updates can be lost and transactions split**, and startup logs a warning. It has no other effect, and does not
+            accept [`calls.missing-write`](#callsmissing-write), which `writesTo` asks for.
             """;
 
     private static final String CATALOGS = "core/distlock-common/src/main/java/io/distlock/diagnostics/catalog/";

@@ -7,16 +7,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StrictMetadataTests {
 
-    /** Neither value behaves like the unset property, so copying a documented default would change the checks. */
     @ParameterizedTest
     @ValueSource(strings = {"distlock-autoconfigure", "spring/txn-autoconfigure"})
-    void strictHasNoDefault(String module) {
+    void strictIsTrueByDefault(String module) {
         String metadata = Repository.read(Repository.ROOT.resolve(
                 module + "/src/main/resources/META-INF/additional-spring-configuration-metadata.json"));
         int start = metadata.indexOf("\"distlock.strict\"");
 
-        assertThat(metadata.substring(start, metadata.indexOf('}', start)))
-                .contains("If unset")
-                .doesNotContain("defaultValue");
+        assertThat(metadata.substring(start, metadata.indexOf('}', start))).contains("\"defaultValue\": true");
     }
 }
