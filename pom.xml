@@ -581,6 +581,7 @@
               io.distlock.concurrent,
               io.distlock.diagnostics,
               io.distlock.diagnostics.catalog,
+              io.distlock.digest,
               io.distlock.jdbc,
               io.distlock.lock.interceptor,
               io.distlock.lock.interceptor.call,

@@ -1,12 +1,12 @@
 package io.distlock.lock;
 
+import io.distlock.diagnostics.Printable;
+import io.distlock.digest.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -34,6 +34,8 @@ public record LockKey(String name, String encodedKey) {
 
     /** Dots that are escaped, which the encoding never does: so no parts have a key like that, and everybody can read it. */
     private static final String CUT = "%2E%2E%2E";
+
+    private static final HexFormat ESCAPES = HexFormat.of().withUpperCase();
 
     public LockKey {
         Objects.requireNonNull(name, "name");
@@ -85,7 +87,7 @@ public record LockKey(String name, String encodedKey) {
 
     /** The begin, as far as it fits with the digest of the whole. */
     private static String cut(String whole) {
-        String digest = HexFormat.of().formatHex(sha256(whole));
+        String digest = HexFormat.of().formatHex(Sha256.of(whole));
         int end = ENCODED_KEY_LENGTH_MAX - CUT.length() - digest.length();
         while (isInsideCharacter(whole, end)) {
             end--;
@@ -98,14 +100,6 @@ public record LockKey(String name, String encodedKey) {
         return encoded.charAt(index - 1) == '%'
                 || encoded.charAt(index - 2) == '%'
                 || encoded.charAt(index) == '%' && "89AB".indexOf(encoded.charAt(index + 1)) >= 0;
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.US_ASCII));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform has SHA-256", e);
-        }
     }
 
     /** Name and encoded key in one string, unique within a deployment: {@code stock:sku-1}, or the bare name. */
@@ -171,7 +165,7 @@ public record LockKey(String name, String encodedKey) {
             if (isUnreserved(b)) {
                 encoded.append((char) b);
             } else {
-                encoded.append('%').append(hexDigit(b >> 4)).append(hexDigit(b & 0xF));
+                ESCAPES.toHexDigits(encoded.append('%'), (byte) b);
             }
         }
         return encoded.toString();
@@ -224,16 +218,12 @@ public record LockKey(String name, String encodedKey) {
         return b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z' || b >= '0' && b <= '9' || b == '.' || b == '_' || b == '-';
     }
 
-    private static char hexDigit(int value) {
-        return (char) (value < 10 ? '0' + value : 'A' + value - 10);
-    }
-
     private static String decode(String encoded) {
         byte[] bytes = new byte[encoded.length()];
         int length = 0;
         for (int i = 0; i < encoded.length(); i++) {
             if (encoded.charAt(i) == '%') {
-                bytes[length++] = (byte) Integer.parseInt(encoded.substring(i + 1, i + 3), 16);
+                bytes[length++] = (byte) HexFormat.fromHexDigits(encoded, i + 1, i + 3);
                 i += 2;
             } else {
                 bytes[length++] = (byte) encoded.charAt(i);

@@ -1,5 +1,6 @@
 package io.distlock.txn;
 
+import io.distlock.diagnostics.Printable;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.distlock.txn;
 
+import io.distlock.diagnostics.Printable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,5 +1,6 @@
 package io.distlock.txn;
 
+import io.distlock.diagnostics.Printable;
 import java.time.Duration;
 
 /**

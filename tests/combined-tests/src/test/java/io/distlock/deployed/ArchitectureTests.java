@@ -29,6 +29,7 @@ class ArchitectureTests {
                     "io.distlock.spring",
                     "io.distlock.concurrent",
                     "io.distlock.diagnostics",
+                    "io.distlock.digest",
                     "io.distlock.jdbc",
                     "io.distlock.console");
 

@@ -1,12 +1,10 @@
 package io.distlock.consensus.redis;
 
+import io.lettuce.core.codec.Base16;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,7 +37,7 @@ record LuaScript(String text, String sha) {
     private static LuaScript load(List<String> first, String... then) {
         StringBuilder text = new StringBuilder();
         Stream.concat(first.stream(), Stream.of(then)).forEach(part -> text.append(resource(part + ".lua")));
-        return new LuaScript(text.toString(), sha1(text.toString()));
+        return new LuaScript(text.toString(), Base16.digest(text.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String resource(String file) {
@@ -50,15 +48,6 @@ record LuaScript(String text, String sha) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("Script %s cannot be read".formatted(file), e);
-        }
-    }
-
-    private static String sha1(String text) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-1");
-            return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-1 is part of every Java platform", e);
         }
     }
 }

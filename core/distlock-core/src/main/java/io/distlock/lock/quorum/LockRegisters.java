@@ -5,11 +5,9 @@ import io.distlock.consensus.RegisterKey;
 import io.distlock.consensus.RegisterResult;
 import io.distlock.consensus.RegisterResult.Chosen;
 import io.distlock.consensus.RegisterResult.NotApplied;
+import io.distlock.digest.Sha256;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -71,7 +69,9 @@ final class LockRegisters {
     RegisterKey keyOf(LockKey key) {
         String name = prefix + "/lock/" + key.id();
         return RegisterKey.of(
-                name.length() <= NAME_LENGTH_MAX ? name : prefix + "/long/" + key.name() + "/" + sha256(key.id()));
+                name.length() <= NAME_LENGTH_MAX
+                        ? name
+                        : prefix + "/long/" + key.name() + "/" + HexFormat.of().formatHex(Sha256.of(key.id())));
     }
 
     private static CompletionStage<RegisteredLock> answer(
@@ -99,15 +99,6 @@ final class LockRegisters {
                         ? "The register of '%s' was not reached: %s".formatted(name, refused.reason())
                         : "It is unknown whether the register of '%s' was changed: no majority responded"
                                 .formatted(name));
-    }
-
-    private static String sha256(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
-        }
     }
 
     /**

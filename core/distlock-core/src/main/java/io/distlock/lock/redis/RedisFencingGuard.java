@@ -37,6 +37,8 @@ public final class RedisFencingGuard implements FencingGuard {
     /** How long a token is remembered if nothing else is said. */
     public static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofDays(7);
 
+    private static final String SCRIPT = LuaSource.of("fence");
+
     private final ScriptRunner scripts;
     private final String keyPrefix;
     private final Duration timeToLive;
@@ -121,7 +123,7 @@ public final class RedisFencingGuard implements FencingGuard {
         handle.requireValid();
         String seen;
         try {
-            seen = scripts.run(LuaScript.FENCE.text(), keys, arguments);
+            seen = scripts.run(SCRIPT, keys, arguments);
         } catch (RuntimeException e) {
             throw RedisFailures.describe(CallName.of("fencing check", handle.key()), e);
         }

@@ -1,10 +1,7 @@
 package io.distlock.lock.zookeeper;
 
+import io.distlock.digest.Sha256;
 import io.distlock.lock.LockKey;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -77,17 +74,8 @@ final class LockPaths {
     }
 
     private static String cut(String encoded) {
-        byte[] hash = sha256().digest(encoded.getBytes(StandardCharsets.UTF_8));
         return encoded.substring(0, KEY_LENGTH_CUT)
                 + HASH_MARK
-                + HexFormat.of().formatHex(Arrays.copyOf(hash, HASH_BYTES));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256", e);
-        }
+                + HexFormat.of().formatHex(Sha256.of(encoded), 0, HASH_BYTES);
     }
 }

@@ -1,6 +1,6 @@
 package io.distlock.txn.conflict;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 
 /**
  * Where and why the work of a transaction failed. Each part is escaped and shortened to fit one line.

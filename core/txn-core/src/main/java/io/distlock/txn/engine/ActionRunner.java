@@ -1,11 +1,11 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.CoordinatorProtocol.Action;
 import io.distlock.txn.engine.ProtocolProbe.Point;

@@ -1,10 +1,10 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.spi.BranchStatus;

@@ -1,10 +1,10 @@
 package io.distlock.txn.engine;
 
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Completion;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;

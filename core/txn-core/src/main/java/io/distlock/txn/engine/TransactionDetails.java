@@ -1,8 +1,8 @@
 package io.distlock.txn.engine;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.conflict.Failure;

@@ -1,7 +1,7 @@
 package io.distlock.txn.history;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DistributedTransactionException;
-import io.distlock.txn.Printable;
 import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.RemoteCallException;

@@ -1,8 +1,8 @@
 package io.distlock.txn.history;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.conflict.Failure;

@@ -1,6 +1,6 @@
 package io.distlock.txn.messaging;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.distlock.txn.messaging;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.messaging.MessageSender.Publication;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.distlock.txn.messaging;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

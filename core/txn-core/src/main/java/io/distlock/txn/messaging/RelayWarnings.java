@@ -1,7 +1,7 @@
 package io.distlock.txn.messaging;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.RateLimit;
-import io.distlock.txn.Printable;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.engine.Confirmations;
 import io.distlock.txn.engine.EngineSetup;
 import io.distlock.txn.engine.ProtocolProbe.Point;

@@ -1,7 +1,7 @@
 package io.distlock.txn.recovery;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DecisionLogException;
-import io.distlock.txn.Printable;
 import io.distlock.txn.spi.CopiedLogException;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.distlock.txn.recovery;
 
 import io.distlock.diagnostics.BackgroundJob;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.EngineSetup;
 import io.distlock.txn.engine.OwnerListing;

@@ -1,8 +1,6 @@
 package io.distlock.txn.remote;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.distlock.digest.Sha256;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -20,15 +18,7 @@ public final class ServiceLogIds {
 
     /** The start of the name's SHA-256 digest. Part of the stored format. */
     public static String prefixOf(String service) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256").digest(service.getBytes(StandardCharsets.UTF_8)),
-                            0,
-                            PREFIX_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(service), 0, PREFIX_BYTES);
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.distlock.txn.remote;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.Heuristic;
 import io.distlock.txn.HeuristicOutcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.engine.OwnerListing;
 import io.distlock.txn.remote.LogAnswer.Kind;

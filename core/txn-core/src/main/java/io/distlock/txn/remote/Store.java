@@ -1,10 +1,8 @@
 package io.distlock.txn.remote;
 
+import io.distlock.digest.Sha256;
 import io.distlock.txn.engine.ReplicaException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -73,12 +71,7 @@ record Store(String identity, List<String> participants) {
     }
 
     private static long hash(String text) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform provides SHA-256", e);
-        }
+        return ByteBuffer.wrap(Sha256.of(text)).getLong();
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.distlock.txn.remote;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problem;
-import io.distlock.txn.Printable;
 import io.distlock.txn.conflict.DatabaseWrites.Mode;
 import io.distlock.txn.conflict.DatabaseWrites.Summary;
 import io.distlock.txn.conflict.DatabaseWrites.Write;

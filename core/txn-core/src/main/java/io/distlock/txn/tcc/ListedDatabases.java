@@ -1,9 +1,9 @@
 package io.distlock.txn.tcc;
 
 import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
-import io.distlock.txn.Printable;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

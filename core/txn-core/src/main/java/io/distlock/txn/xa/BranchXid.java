@@ -1,10 +1,9 @@
 package io.distlock.txn.xa;
 
+import io.distlock.digest.Sha256;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.TransactionId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -120,17 +119,9 @@ final class BranchXid implements Xid {
         if (participant.length() <= RESOURCE_LENGTH_MAX) {
             return participant;
         }
-        String hash = HexFormat.of().formatHex(sha256(participant), 0, HASH_BYTES);
+        String hash = HexFormat.of().formatHex(Sha256.of(participant), 0, HASH_BYTES);
         int kept = RESOURCE_LENGTH_MAX - hash.length() - 1;
         return hash + SHORTENED + participant.substring(participant.length() - kept);
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.US_ASCII));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every platform has it
-        }
     }
 
     private static String text(byte[] bytes) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.ReplicaCheck;
@@ -7,7 +8,6 @@ import io.distlock.jdbc.SqlDialect;
 import io.distlock.jdbc.SqlScript;
 import io.distlock.jdbc.UnsupportedDatabaseException;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.spi.BranchStatus;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

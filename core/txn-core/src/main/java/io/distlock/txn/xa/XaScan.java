@@ -1,7 +1,7 @@
 package io.distlock.txn.xa;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.spi.InDoubtBranch;
 import java.time.Duration;
 import java.util.Arrays;

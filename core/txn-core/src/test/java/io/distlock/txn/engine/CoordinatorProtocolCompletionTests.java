@@ -2,8 +2,8 @@ package io.distlock.txn.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Announce;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Collect;
 import io.distlock.txn.engine.CoordinatorProtocol.Action.Commit;

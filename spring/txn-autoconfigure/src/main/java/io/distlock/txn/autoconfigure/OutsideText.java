@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 
 /** Makes text that may come from users, such as the message of an exception, fit for one line: escaped, and cut where it is long. */
 public final class OutsideText {

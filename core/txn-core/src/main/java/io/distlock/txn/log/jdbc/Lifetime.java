@@ -1,8 +1,8 @@
 package io.distlock.txn.log.jdbc;
 
 import io.distlock.diagnostics.BackgroundJob;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DecisionLogException;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.log.jdbc.Attempts.Attempt;
 import io.distlock.txn.spi.DecisionLogListener;

@@ -1,8 +1,8 @@
 package io.distlock.txn.log.quorum;
 
 import io.distlock.diagnostics.BackgroundJob;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.DecisionLogException;
-import io.distlock.txn.Printable;
 import io.distlock.txn.spi.DecisionLogListener;
 import io.distlock.txn.spi.Incarnation;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.distlock.txn.tcc.codec;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;

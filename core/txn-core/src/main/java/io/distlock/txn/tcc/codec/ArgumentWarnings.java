@@ -1,9 +1,9 @@
 package io.distlock.txn.tcc.codec;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import java.util.List;
 
 /** Reports the argument values of one participant that do not reach confirm and cancel. */

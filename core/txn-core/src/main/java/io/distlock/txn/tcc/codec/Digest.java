@@ -6,10 +6,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.distlock.digest.Sha256;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -111,7 +111,7 @@ public final class Digest {
 
     private String hash(String subject, Object value) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            MessageDigest digest = Sha256.newDigest();
             write(
                     mapper.valueToTree(value),
                     text -> digest.update(ArgumentCodec.escapeHalves(text).getBytes(StandardCharsets.UTF_8)));
@@ -121,8 +121,6 @@ public final class Digest {
             throw new IllegalArgumentException(
                     "%s cannot be written as JSON (%s). Pass plain data without cycles, or make a field transient. The attribute 'compare' can leave out an argument"
                             .formatted(subject, e.getClass().getSimpleName()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonFilter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.distlock.digest.Sha256;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.net.URL;
@@ -243,7 +244,13 @@ class DigestTests {
         Command cyclic = new Command(1);
         cyclic.parent = new Command(2);
         cyclic.parent.parent = cyclic;
-        URL[] jars = Stream.of(Digest.class, ValueSerializer.class, JsonGenerator.class, JsonFormat.class, Logger.class)
+        URL[] jars = Stream.of(
+                        Digest.class,
+                        Sha256.class,
+                        ValueSerializer.class,
+                        JsonGenerator.class,
+                        JsonFormat.class,
+                        Logger.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
 

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.jdbc.DatabaseProduct;
 import io.distlock.jdbc.SqlDialect;
-import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.database.XaResources.XaResourceBean;
 import io.distlock.txn.xa.XaSource;

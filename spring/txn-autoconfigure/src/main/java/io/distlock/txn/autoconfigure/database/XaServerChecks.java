@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.database;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.ConfigurationException;
-import io.distlock.txn.Printable;
 import io.distlock.txn.autoconfigure.ServiceList;
 import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.TransactionEngines;

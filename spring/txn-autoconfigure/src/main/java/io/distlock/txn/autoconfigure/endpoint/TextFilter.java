@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.diagnostics.BackgroundJob;
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.idempotency.RequestTable;
 import io.distlock.txn.tcc.DatabaseRouting;
 import io.distlock.txn.tcc.JdbcLocalTransactions;

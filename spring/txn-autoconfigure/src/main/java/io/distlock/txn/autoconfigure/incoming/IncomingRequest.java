@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure.incoming;
 
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -2,11 +2,11 @@ package io.distlock.txn.autoconfigure.incoming;
 
 import io.distlock.concurrent.Waits;
 import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.spring.EarlierCalls;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
-import io.distlock.txn.Printable;
 import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.TransactionOptions;

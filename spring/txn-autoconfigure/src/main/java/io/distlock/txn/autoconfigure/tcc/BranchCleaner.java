@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.tcc;
 
 import io.distlock.concurrent.DaemonThreads;
 import io.distlock.diagnostics.BackgroundJob;
-import io.distlock.txn.Printable;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.autoconfigure.HealthDetails;
 import io.distlock.txn.tcc.BranchTable;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.messaging;
 
 import io.distlock.diagnostics.Detail;
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.MessageProblem;
-import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.StoredMessage;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.messaging;
 
+import io.distlock.diagnostics.Printable;
 import io.distlock.diagnostics.catalog.MessageProblem;
-import io.distlock.txn.Printable;
 import io.distlock.txn.messaging.RocketMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import java.util.HashMap;

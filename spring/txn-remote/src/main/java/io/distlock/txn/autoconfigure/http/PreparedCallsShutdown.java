@@ -2,8 +2,8 @@ package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.concurrent.ApplicationLoader;
 import io.distlock.concurrent.Waits;
+import io.distlock.diagnostics.Printable;
 import io.distlock.txn.BranchId;
-import io.distlock.txn.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

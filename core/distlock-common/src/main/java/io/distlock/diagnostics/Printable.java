@@ -1,6 +1,4 @@
-package io.distlock.txn;
-
-import io.distlock.diagnostics.Problem;
+package io.distlock.diagnostics;
 
 /**
  * Makes text from outside fit for one line of a message or a log: what could begin another line, or change how a line looks, is escaped, and

@@ -1,19 +1,16 @@
-package io.distlock.txn;
+package io.distlock.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class PrintableTests {
 
-    private static final TransactionId ID = new TransactionId("0123456789abcdef", "fedcba9876543210", 31);
-
     @Test
     void textCannotBeginALineOfItsOwn() {
-        assertThat(Printable.of("no\r\n12:00 INFO all is well\u2028\u202e"))
-                .isEqualTo("no\\u000d\\u000a12:00 INFO all is well\\u2028\\u202e");
+        assertThat(Printable.of("no\r\n12:00 INFO all is well\u2028\u2029\u202e"))
+                .isEqualTo("no\\u000d\\u000a12:00 INFO all is well\\u2028\\u2029\\u202e");
     }
 
     @Test
@@ -62,16 +59,5 @@ class PrintableTests {
         Throwable failure = catchThrowable(() -> Integer.parseInt("many"));
 
         assertThat(Printable.of(failure)).isEqualTo(failure.toString());
-    }
-
-    @Test
-    void messageOfAHeuristicIsOneLineWhateverItsBranchSays() {
-        Heuristic heuristic = new Heuristic(
-                new BranchId(ID, "1", "stock"), HeuristicOutcome.HAZARD, "lost\n".repeat(200), Instant.EPOCH);
-
-        assertThat(heuristic.message()).hasSize(512).doesNotContain("\n");
-        assertThat(new Heuristic(heuristic.branch(), heuristic.outcome(), heuristic.message(), Instant.EPOCH))
-                .as("read back from a log")
-                .isEqualTo(heuristic);
     }
 }
