@@ -9,7 +9,6 @@ logging.level.root: warn
 logging.level.org.apache.dubbo.common.utils.NetUtils: error # it warns about having only loopback
 distlock:
   initialize-schema: always
-  strict: true
   txn:
     services: order, stock, account, shipping
     secret: a-secret-for-tests-of-32-bytes-or-more

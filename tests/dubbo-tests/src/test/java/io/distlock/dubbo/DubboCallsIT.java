@@ -441,7 +441,7 @@ class DubboCallsIT {
 
     @Test
     @Order(LAST)
-    void referencesWithoutTheModuleWarnOnceInStrictMode(CapturedOutput output) {
+    void referencesWithoutTheModuleWarnOnce(CapturedOutput output) {
         start("shipping", "spring.autoconfigure.exclude=" + DubboBranchAutoConfiguration.class.getName())
                 .close();
 

@@ -56,7 +56,7 @@ class ServiceListTests {
             "distlock.txn.http.targets.order.url=http://localhost:1",
             "distlock.txn.http.targets.stock.url=http://localhost:1");
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ServiceList.class.getPackageName());
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
 
     @AfterEach
     void resetLogger() {
@@ -105,12 +105,11 @@ class ServiceListTests {
                 return Collections.enumeration(files);
             }
         };
-        ApplicationContextRunner strict =
-                application.withClassLoader(shaded).withPropertyValues("distlock.strict=true");
+        ApplicationContextRunner runner = application.withClassLoader(shaded);
 
-        strict.withPropertyValues("distlock.txn.http.enabled=false", "distlock.txn.messages.enabled=false")
+        runner.withPropertyValues("distlock.txn.http.enabled=false", "distlock.txn.messages.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
-        strict.withPropertyValues("distlock.txn.timeot=5s")
+        runner.withPropertyValues("distlock.txn.timeot=5s")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("distlock.txn.timeot"));
     }
 
@@ -146,7 +145,7 @@ class ServiceListTests {
         logger.setLevel(Level.WARN);
 
         application
-                .withPropertyValues("distlock.strict=true", "distlock.txn.http.services=order, stock")
+                .withPropertyValues("distlock.txn.http.services=order, stock")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).contains(CallProblem.NOT_ENABLED.tag(), "distlock.txn.http.services is set");

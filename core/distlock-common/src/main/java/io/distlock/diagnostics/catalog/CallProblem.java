@@ -11,7 +11,7 @@ import io.distlock.diagnostics.Problem;
 
 /** Calls between services. */
 public enum CallProblem implements Problem {
-    /** A listed service is called at another address than its configured one. The call does not join, and stays after a rollback. */
+    /** A participant is called at another address than its configured one. The call would not join, and would stay after a rollback. */
     OTHER_ADDRESS(
             "calls.other-address",
             REJECTED,
@@ -20,40 +20,36 @@ public enum CallProblem implements Problem {
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
 
     /**
-     * A transaction calls an unlisted service whose name resembles a listed one that does not respond. The call does not join, and stays after
-     * a rollback.
+     * A transaction calls an unlisted service whose name resembles that of a participant which has never responded. The call would not join,
+     * and would stay after a rollback.
      */
     MISSPELLED_SERVICE(
             "calls.misspelled-service",
             REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
-            "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services. Otherwise,"
-                    + " add '%s' there or to distlock.txn.independent-services."),
+            "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services or"
+                    + " distlock.txn.http.targets. Otherwise, add '%s' there or to distlock.txn.independent-services."),
 
-    /** A transaction calls a service by name that is in neither list of services. The call does not join, and stays after a rollback. */
+    /**
+     * A transaction calls a service by name that is neither a participant nor an independent service. The call would not join, and would stay
+     * after a rollback.
+     */
     UNLISTED_SERVICE(
             "calls.unlisted-service",
             REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
-            "Add it to distlock.txn.services (or distlock.txn.http.services). If its work must not roll back, as in an ID, token or"
-                    + " permission service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
-                    + " @DistributedTransaction(propagation = NOT_SUPPORTED). If it is a Dubbo provider that is listed under another name, set"
-                    + " its dubbo.application.name to the listed name."),
+            "Add it to distlock.txn.services (or distlock.txn.http.services), or set distlock.txn.http.targets.%s.url. If its work must not"
+                    + " roll back, as in an ID, token or permission service, add it to distlock.txn.independent-services. To exempt one"
+                    + " call, annotate its method with @DistributedTransaction(propagation = NOT_SUPPORTED). If it is a Dubbo provider that is"
+                    + " listed under another name, set its dubbo.application.name to the listed name."),
 
-    /** The interceptors of a {@code RestTemplate} were removed after startup. Its calls do not join, and stay after a rollback. */
+    /** The interceptors of a {@code RestTemplate} were removed after startup. Its next call would not join, and would stay after a rollback. */
     INTERCEPTOR_REMOVED(
             "calls.interceptor-removed",
             REJECTED,
             "Transaction '%s' calls service '%s' through a RestTemplate whose interceptors were removed, so a rollback does not undo that"
                     + " call.",
             "Do not call setInterceptors with an empty list after startup."),
-
-    /** A participant is called through a client that does not propagate transactions. The call stays after a rollback. */
-    UNCOVERED_CLIENT(
-            "calls.uncovered-client",
-            REJECTED,
-            "Transaction '%s' calls service '%s' through %s, so a rollback does not undo that call.",
-            "List the services in distlock.txn.http.services to propagate transactions through every client."),
 
     /**
      * A bean injects the {@code FactoryBean} of an HTTP client instead of the client. Calls through the result of {@code getObject()} do not
@@ -76,7 +72,7 @@ public enum CallProblem implements Problem {
                     + " spring.cloud.openfeign.circuitbreaker.enabled=true instead of feign.sentinel.enabled, calls that this service blocks also"
                     + " roll back, but its rules then need the client's contextId or name as their resource."),
 
-    /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call does not belong to the caller's transaction. */
+    /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call would stay after the caller's rollback. */
     TRANSACTION_ON_BREAKER_THREAD(
             "calls.transaction-on-breaker-thread",
             REJECTED,
@@ -136,13 +132,18 @@ public enum CallProblem implements Problem {
             "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
                     + " distlock.txn.log.scope=shared. Ignore this problem if it begins no transaction, or if another instance with the same"
                     + " name and log has a server."),
-    /** A listed service does not answer distlock's probe on every instance. Calls to it fail inside transactions. */
+
+    /**
+     * A probe has found that a participant does not run distlock on every instance. Calls to it fail inside transactions, before they are
+     * sent. A gateway that responds to all probes itself looks the same.
+     */
     SERVICE_WITHOUT_DISTLOCK(
             "calls.service-without-distlock",
             ALWAYS_REJECTED,
             "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it. %s",
             "Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both, check"
-                    + " distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway."),
+                    + " distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway. If a gateway"
+                    + " must respond to the probes itself, set distlock.txn.http.targets.%s.probe=false."),
 
     /** A service with {@code require-transaction} is called without one, often from another thread. The call is not sent. */
     TRANSACTION_REQUIRED(
@@ -263,8 +264,8 @@ public enum CallProblem implements Problem {
             "Combine them into one call"),
 
     /**
-     * An incoming call registers an after-commit callback, but nothing in its service records the outcome. The callback gets
-     * {@code STATUS_UNKNOWN}.
+     * An incoming call registers an after-commit callback, but nothing in its service records the outcome. The call votes to roll
+     * back, because the callback would get {@code STATUS_UNKNOWN} instead of running after the commit.
      *
      * <p>With XA, create the table {@code distlock_txn_branch}. Otherwise, call a TCC participant in the same request, or set
      * {@code distlock.txn.services}.
@@ -273,7 +274,8 @@ public enum CallProblem implements Problem {
             "calls.unrecorded-outcome",
             REJECTED,
             "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome.",
-            "%s"),
+            "%s",
+            "An after-commit callback (%s) of an incoming call would get STATUS_UNKNOWN, because nothing in this service records the outcome."),
 
     /** The branches that would record the outcome of an incoming call have voted read-only. Its callbacks get {@code STATUS_UNKNOWN}. */
     OUTCOME_OF_READ_ONLY_BRANCHES(
@@ -323,8 +325,8 @@ public enum CallProblem implements Problem {
             "Put the work for each route in a @Transactional method."),
 
     /**
-     * Two calls of one transaction, or a call and its caller, use the same table. Each is a branch of its own, so the later one misses the
-     * writes of the earlier. It is rejected only if the initiator and this service both reject it.
+     * Two calls of one transaction, or a call and its caller, use the same table. Each is a branch of its own, so the later one would miss
+     * the writes of the earlier. It only warns if the initiator or this service accepts the problem.
      */
     DEPENDENT(
             "calls.dependent",

@@ -61,7 +61,6 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     private final BranchCounter numbers = new BranchCounter();
 
     private boolean touched;
-    private boolean hasCalls;
     private int adopted;
     private boolean finishing;
     private boolean voted;
@@ -198,7 +197,6 @@ public final class SubordinateTransaction implements AdoptingTransaction {
         // Directly below the delivery, because the length of a number limits the depth of calls.
         BranchId call = enlistBelow(branch, participant, numbers::nextForCall);
         unanswered.add(call);
-        hasCalls = true;
         return call;
     }
 
@@ -256,11 +254,6 @@ public final class SubordinateTransaction implements AdoptingTransaction {
             working = in(Progress.OPEN);
         }
         working.forEach(calls::overdue);
-    }
-
-    /** Whether a call to another service has joined, whatever its vote was. */
-    public synchronized boolean hasCalls() {
-        return hasCalls;
     }
 
     /** Whether no branch was ever enlisted. */

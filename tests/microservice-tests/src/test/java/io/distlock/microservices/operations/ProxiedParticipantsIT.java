@@ -73,7 +73,6 @@ class ProxiedParticipantsIT {
             .withBean(DataSource.class, database::dataSource)
             .withBean(Journal.class, () -> new Journal(steps))
             .withPropertyValues(
-                    "distlock.strict=true",
                     "distlock.initialize-schema=always",
                     "distlock.txn.http.enabled=true",
                     "distlock.txn.log.type=memory",

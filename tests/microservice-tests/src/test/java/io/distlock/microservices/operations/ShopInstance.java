@@ -209,7 +209,6 @@ final class ShopInstance {
         properties.put("server.address", "127.0.0.1");
         properties.put("server.port", 0);
         properties.put("spring.datasource.hikari.minimum-idle", 1);
-        properties.put("distlock.strict", true);
         properties.put("distlock.initialize-schema", "always");
 
         NEVER_EXPIRING.forEach(name -> properties.put(name, TestTimeout.NEVER.toString()));

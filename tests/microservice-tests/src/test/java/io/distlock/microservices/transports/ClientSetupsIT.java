@@ -53,7 +53,6 @@ class ClientSetupsIT {
         order = cluster.start(
                 "order",
                 ClientSetups.class,
-                "distlock.strict=true",
                 "distlock.txn.http.targets.stock.url=" + direct,
                 "spring.http.serviceclient.blocking.base-url=" + direct,
                 "spring.http.serviceclient.reactive.base-url=" + direct);

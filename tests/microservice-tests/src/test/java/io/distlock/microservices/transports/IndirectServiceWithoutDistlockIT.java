@@ -30,7 +30,7 @@ class IndirectServiceWithoutDistlockIT {
 
     @Test
     void initiatorLearnsThatACallWasNotSent() {
-        try (ConfigurableApplicationContext stock = startStock("distlock.strict=true")) {
+        try (ConfigurableApplicationContext stock = startStock(true)) {
             assertThatThrownBy(() -> place("rejected"))
                     .hasStackTraceContaining("Service 'account' does not run distlock");
         }
@@ -40,7 +40,7 @@ class IndirectServiceWithoutDistlockIT {
 
     @Test
     void initiatorLearnsThatChangesRemain() {
-        try (ConfigurableApplicationContext stock = startStock("distlock.strict=false")) {
+        try (ConfigurableApplicationContext stock = startStock(false)) {
             assertThatThrownBy(() -> place("sent"))
                     .hasStackTraceContaining(
                             "Service 'account' returned 200 without a vote. The changes of this call remain");
@@ -49,9 +49,13 @@ class IndirectServiceWithoutDistlockIT {
         assertThat(ForwardingService.ids(cluster, "account")).contains("sent");
     }
 
-    private static ConfigurableApplicationContext startStock(String property) {
+    private static ConfigurableApplicationContext startStock(boolean probe) {
         return cluster.start(
-                "stock", ForwardingService.class, "callees=account", property, "distlock.txn.shutdown-timeout=100ms");
+                "stock",
+                ForwardingService.class,
+                "callees=account",
+                "distlock.txn.http.targets.account.probe=" + probe,
+                "distlock.txn.shutdown-timeout=100ms");
     }
 
     private static void place(String id) {

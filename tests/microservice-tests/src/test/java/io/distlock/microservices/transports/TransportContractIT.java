@@ -57,8 +57,8 @@ import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 
 /**
- * Every client carries the transaction in the same way. Stock has an HTTP port; account has only a gRPC port, and is strict. Neither has the
- * table for outcome markers.
+ * Every client carries the transaction in the same way. Stock has an HTTP port; account has only a gRPC port. Neither has the table for
+ * outcome markers, which only stock accepts.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class TransportContractIT {
@@ -74,18 +74,17 @@ class TransportContractIT {
     static void start() {
         cluster = Cluster.joining("order", "account");
         stock = cluster.start(
-                "stock", RecordingService.class, "distlock.txn.tcc.initialize-schema=never", "distlock.strict=false");
+                "stock",
+                RecordingService.class,
+                "distlock.txn.tcc.initialize-schema=never",
+                "distlock.diagnostics.warn=" + CallProblem.UNRECORDED_OUTCOME.id());
         account = cluster.start(
                 "account",
                 RecordingService.class,
                 "distlock.txn.tcc.initialize-schema=never",
-                "distlock.strict=true",
                 "spring.main.web-application-type=none",
                 "spring.grpc.server.enabled=true");
-        order = startOrder(
-                "writes-to=STOCK, account",
-                "distlock.strict=true",
-                "distlock.txn.http.targets.account.require-transaction=true");
+        order = startOrder("writes-to=STOCK, account", "distlock.txn.http.targets.account.require-transaction=true");
     }
 
     private static ConfigurableApplicationContext startOrder(String... properties) {
@@ -288,7 +287,7 @@ class TransportContractIT {
     }
 
     @Test
-    void strictModeRejectsACallToAnUnlistedService() {
+    void callToAnUnlistedServiceIsRejected() {
         RestClient client = order.getBean(RestClient.Builder.class).build();
 
         assertThatThrownBy(() -> inTransaction(() ->
@@ -327,7 +326,7 @@ class TransportContractIT {
     }
 
     @Test
-    void strictModeRejectsACallToAnotherAddressOfATarget() {
+    void callToAnotherAddressOfATargetIsRejected() {
         assertThatThrownBy(() -> inTransaction(() -> {
                     var unused = catchThrowable(
                             () -> order.getBean(CallingService.StockByUrl.class).record(id));
@@ -366,7 +365,7 @@ class TransportContractIT {
     }
 
     @Test
-    void strictModeRejectsASeparateTransactionOnABreakerThread() {
+    void separateTransactionOnABreakerThreadIsRejected() {
         CallingService.Separate separate = order.getBean(CallingService.Separate.class);
 
         assertThatThrownBy(() -> inTransaction(() -> order.getBean(CircuitBreakerFactory.class)
@@ -407,7 +406,7 @@ class TransportContractIT {
     }
 
     @Test
-    void strictModeRollsBackWithoutTheMarkerTable(CapturedOutput output) {
+    void callbackCausesARollbackWithoutTheMarkerTable(CapturedOutput output) {
         assertThatThrownBy(() -> inTransaction(() -> Client.GRPC.call(order, "observed" + id)))
                 .isInstanceOf(TransactionRolledBackException.class);
 
@@ -437,22 +436,23 @@ class TransportContractIT {
     }
 
     @Test
-    void withTargetsAloneTheseClientsWarnInsteadOfPropagating(CapturedOutput output) {
-        try (ConfigurableApplicationContext legacy = startOrder(
+    void everyClientPropagatesWithTargetsAlone() throws Exception {
+        try (ConfigurableApplicationContext caller = startOrder(
                 ServiceMode.JTA.configuration(),
+                "distlock.strict=false",
                 "distlock.txn.http.services=",
-                "distlock.txn.http.targets.stock.url=http://stock")) {
-            callAndRollBack(legacy, Client.FEIGN);
-            callAndRollBack(legacy, Client.REST_TEMPLATE);
+                "distlock.txn.http.targets.stock.url=http://stock",
+                "distlock.txn.http.targets.account.require-transaction=true")) {
+            caller.getBean(InProcessTransport.class).connect(stock);
+            for (Client client : Client.values()) {
+                callAndRollBack(caller, client);
+                assertThat(rows(client)).as("%s", client).isZero();
+            }
+            Cluster.inTransaction(caller, () -> Client.GRPC.call(caller, id));
+            cluster.awaitNothingPrepared();
         }
 
-        assertThat(rows(Client.FEIGN)).isEqualTo(2);
-        assertThat(output)
-                .contains(
-                        CallProblem.UNCOVERED_CLIENT.tag(),
-                        "through a circuit breaker",
-                        "through bean 'restTemplate'",
-                        "List the services in distlock.txn.http.services");
+        assertThat(rows(Client.GRPC)).isOne();
     }
 
     private void callAndRollBack(ApplicationContext caller, Client client) {

@@ -39,9 +39,9 @@ public final class BranchCaller {
     private final Supplier<TransactionCoordinator> coordinator;
     private final Supplier<List<CallGuard>> guards;
     private final Supplier<List<CallListener>> listeners;
-    private final PropagationPolicy policy;
     private final DependentCalls dependentCalls;
     private final LongSupplier nanoTime;
+    private final EscapingCalls escaping = new EscapingCalls();
 
     private final ThreadLocal<@Nullable Transaction> carried = new ThreadLocal<>();
 
@@ -53,7 +53,6 @@ public final class BranchCaller {
             Supplier<TransactionCoordinator> coordinator,
             Supplier<List<CallGuard>> guards,
             Supplier<List<CallListener>> listeners,
-            PropagationPolicy policy,
             DependentCalls dependentCalls,
             LongSupplier nanoTime) {
         this.targets = targets;
@@ -63,7 +62,6 @@ public final class BranchCaller {
         this.coordinator = coordinator;
         this.guards = guards;
         this.listeners = listeners;
-        this.policy = policy;
         this.dependentCalls = dependentCalls;
         this.nanoTime = nanoTime;
     }
@@ -89,6 +87,10 @@ public final class BranchCaller {
         } finally {
             carried.remove();
         }
+    }
+
+    public boolean hasTargets() {
+        return !targets.all().isEmpty();
     }
 
     public boolean isTarget(String service) {
@@ -128,26 +130,23 @@ public final class BranchCaller {
      */
     public boolean admitsDirectly(OutgoingRequest request) {
         Optional<Transaction> own = current();
-        Optional<Route> route = route(request, own);
-        if (route.isPresent() && hasTransaction(own)) {
+        Optional<HttpTarget> target = route(request, own);
+        if (target.isPresent() && hasTransaction(own)) {
             return false;
         }
-        return open(request, route, own).isEmpty();
+        return open(request, target, own).isEmpty();
     }
 
     /** Reports a request of this thread that no interceptor will see, if it should have been a branch. */
     public void reportMissed(OutgoingRequest request) {
         currentOrCarried().ifPresent(transaction -> route(request, Optional.of(transaction))
-                .ifPresent(route ->
-                        policy.missedInterceptor(transaction, route.target().name())));
+                .ifPresent(target -> escaping.missedInterceptor(transaction, target.name())));
     }
 
     /** Reports a request without a transaction that was made in reaction to a call of the given one, if it should have been a branch. */
     public void reportChained(OutgoingRequest request, Transaction transaction) {
         if (!request.isSafe()) {
-            route(request, Optional.empty())
-                    .ifPresent(route ->
-                            policy.chainedRequest(transaction, route.target().name()));
+            route(request, Optional.empty()).ifPresent(target -> escaping.chainedRequest(transaction, target.name()));
         }
     }
 
@@ -156,28 +155,19 @@ public final class BranchCaller {
         if (target.isEmpty() && !names.isIndependent(service)) {
             currentOrCarried().ifPresent(transaction -> reportEscape(service, transaction));
         }
-        return target.flatMap(found -> open(found, method, "", current(), Optional.of("an RPC client"), safe));
+        return target.flatMap(found -> open(found, method, "", current(), safe));
     }
 
     private Optional<BranchCall> open(
-            HttpTarget target,
-            String request,
-            String path,
-            Optional<Transaction> own,
-            Optional<String> optInClient,
-            boolean safe) {
+            HttpTarget target, String request, String path, Optional<Transaction> own, boolean safe) {
         Transaction fromBreaker = carried.get();
         Transaction transaction = own.orElse(fromBreaker);
         if (fromBreaker != null && transaction != fromBreaker) {
-            policy.separateTransaction(fromBreaker, target.name());
+            escaping.separateTransaction(fromBreaker, target.name());
         }
         if (transaction != null) {
-            Optional<String> client = own.isPresent() ? optInClient : Optional.of("a circuit breaker");
-            if (client.isEmpty() || policy.coversAllClients()) {
-                requireProtocol(target, request, path, transaction);
-                return Optional.of(open(target, request, transaction, safe));
-            }
-            policy.uncoveredClient(transaction, target.name(), client.get());
+            requireProtocol(target, request, path, transaction);
+            return Optional.of(open(target, request, transaction, safe));
         }
         if (target.requiresTransaction() && !safe) {
             throw CallProblem.TRANSACTION_REQUIRED.rejection(RemoteCallException::new, target.name(), target.name());
@@ -185,25 +175,22 @@ public final class BranchCaller {
         return Optional.empty();
     }
 
-    private Optional<BranchCall> open(OutgoingRequest request, Optional<Route> route, Optional<Transaction> own) {
-        if (route.isEmpty()) {
+    private Optional<BranchCall> open(OutgoingRequest request, Optional<HttpTarget> target, Optional<Transaction> own) {
+        if (target.isEmpty()) {
             own.or(this::currentOrCarried).ifPresent(transaction -> reportEscape(request, transaction));
         }
-        return route.flatMap(found -> open(
-                found.target(), request.description(), request.path(), own, found.optInClient(), request.isSafe()));
+        return target.flatMap(found -> open(found, request.description(), request.path(), own, request.isSafe()));
     }
 
     /** Asks the registry only about a request that would otherwise be reported as escaping. */
-    private Optional<Route> route(OutgoingRequest request, Optional<Transaction> own) {
+    private Optional<HttpTarget> route(OutgoingRequest request, Optional<Transaction> own) {
         URI uri = request.uri();
         return targets.of(uri)
-                .map(target -> new Route(target, request.optInClient()))
-                .or(() -> targets.ofLoadBalanced(uri).map(target -> new Route(target, Optional.of("a load balancer"))))
+                .or(() -> targets.ofLoadBalanced(uri))
                 .or(() -> hasTransaction(own) && needsRollback(request)
                         ? targets.ofInstance(uri, instances)
-                                .map(target -> new Route(target, Optional.of("the address of an instance")))
                         : Optional.empty())
-                .filter(route -> !names.overrides(route.target(), request));
+                .filter(target -> !names.overrides(target, request));
     }
 
     private boolean hasTransaction(Optional<Transaction> own) {
@@ -227,15 +214,15 @@ public final class BranchCaller {
         } else if (needsRollback(request)
                 && !names.isIndependentInstance(request.uri())
                 && !reportTypo(names.of(request).toList(), transaction)) {
-            policy.unlistedAddress(transaction, request);
+            escaping.unlistedAddress(transaction, request);
         }
     }
 
     private void reportEscape(String service, Transaction transaction) {
         if (isTarget(service)) {
-            policy.otherAddress(transaction, service);
+            escaping.otherAddress(transaction, service);
         } else if (!reportTypo(List.of(service), transaction)) {
-            policy.unknownService(transaction, service);
+            escaping.unknownService(transaction, service);
         }
     }
 
@@ -247,7 +234,7 @@ public final class BranchCaller {
                         && !isTarget(name)
                         && ServiceNames.isTypo(target.name(), name)
                         && callee(target).support().isUnreachable(probePatience(target, transaction))) {
-                    policy.misspelledService(transaction, name, target.name());
+                    escaping.misspelledService(transaction, name, target.name());
                     return true;
                 }
             }
@@ -265,9 +252,13 @@ public final class BranchCaller {
         // A fallback may hide the exception.
         TransactionProblems.of(transaction)
                 .application()
-                .log(problem, target.name(), "They are rejected in transactions.", target.name());
+                .log(problem, target.name(), "They are rejected in transactions.", target.name(), target.name());
         RemoteCallException rejection = problem.rejection(
-                RemoteCallException::new, target.name(), OutsideText.of(request) + " was not sent.", target.name());
+                RemoteCallException::new,
+                target.name(),
+                OutsideText.of(request) + " was not sent.",
+                target.name(),
+                target.name());
         notSent(target, request, transaction, rejection);
         transaction.setRollbackOnly(rejection);
         ended(target, End.REFUSED, Duration.ZERO);
@@ -336,9 +327,6 @@ public final class BranchCaller {
     }
 
     record Callee(OutgoingCalls calls, ProtocolSupport support) {}
-
-    /** @param optInClient see {@link OutgoingRequest} */
-    private record Route(HttpTarget target, Optional<String> optInClient) {}
 
     private record Permits(List<Permit> all) implements Permit {
 

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Reports at startup the clients whose calls can bypass a transaction without a warning at run time. Creates no beans. */
-record ClientSetupCheck(PropagationPolicy policy, ConfigurableListableBeanFactory beans)
+record ClientSetupCheck(HttpTargets targets, ConfigurableListableBeanFactory beans)
         implements SmartInitializingSingleton {
 
     /** Spring Cloud Alibaba defines it if {@code feign.sentinel.enabled} is set and the application has no builder of its own. */
@@ -33,16 +33,16 @@ record ClientSetupCheck(PropagationPolicy policy, ConfigurableListableBeanFactor
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (!policy.coversAllClients()) {
+        if (targets.all().isEmpty()) {
             return;
         }
         if (beans.containsBeanDefinition(SENTINEL_BUILDER)) {
-            ApplicationProblems.of(beans).report(CallProblem.SENTINEL_FALLBACK);
+            ApplicationProblems.of(beans).reportAtStartup(CallProblem.SENTINEL_FALLBACK);
         }
         for (String name : beans.getSingletonNames()) {
             List<String> users = directUsersOfFactory(name);
             if (!users.isEmpty()) {
-                ApplicationProblems.of(beans).report(CallProblem.CLIENT_FACTORY, name, users);
+                ApplicationProblems.of(beans).reportAtStartup(CallProblem.CLIENT_FACTORY, name, users);
             }
         }
     }

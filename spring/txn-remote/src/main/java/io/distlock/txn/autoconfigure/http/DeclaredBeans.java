@@ -60,9 +60,9 @@ public record DeclaredBeans(ConfigurableListableBeanFactory beans) {
         }
 
         if (!isDeclaredAs(name, api) && !beans.containsBeanDefinition(primary)) {
-            ApplicationProblems.of(beans).report(CallProblem.BUILDER_TYPE, name, api.getSimpleName());
+            ApplicationProblems.of(beans).reportAtStartup(CallProblem.BUILDER_TYPE, name, api.getSimpleName());
         } else if (!obeysSettings) {
-            ApplicationProblems.of(beans).report(CallProblem.REDIRECTS, name, api.getSimpleName());
+            ApplicationProblems.of(beans).reportAtStartup(CallProblem.REDIRECTS, name, api.getSimpleName());
         }
     }
 

@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.CallableServices;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
@@ -16,7 +15,6 @@ import io.distlock.txn.autoconfigure.incoming.IncomingBranches;
 import io.distlock.txn.autoconfigure.incoming.XaBranches;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import io.distlock.txn.remote.OutgoingCalls;
-import io.distlock.txn.remote.RemoteCalls;
 import io.distlock.txn.remote.RemoteKeys;
 import io.distlock.txn.remote.RemoteRuntime;
 import io.distlock.txn.transport.CommandSender;
@@ -92,7 +90,6 @@ public final class HttpBranchAutoConfiguration {
             ObjectProvider<TargetAddresses> addresses,
             ObjectProvider<OrderTracing> tracing,
             ObjectProvider<CommandSender> senders,
-            PropagationPolicy policy,
             PlainTextWarning plainText) {
         SingletonSupplier<TargetAddresses> resolver =
                 SingletonSupplier.of(() -> addresses.getIfAvailable(() -> (name, configured) -> configured));
@@ -104,9 +101,7 @@ public final class HttpBranchAutoConfiguration {
                 resolver::obtain,
                 (target, order, sender) -> tracer.obtain().trace(target, order, sender),
                 plainText);
-        RemoteCalls commands =
-                policy.coversAllClients() ? new RoutedCommands(settings.targets(), once(senders), orders) : orders;
-        return new HttpParticipants(runtimes(settings), commands);
+        return new HttpParticipants(runtimes(settings), new RoutedCommands(settings.targets(), once(senders), orders));
     }
 
     @Bean
@@ -122,13 +117,11 @@ public final class HttpBranchAutoConfiguration {
             HttpBranchSettings settings,
             PlainTextWarning plainText,
             ObjectProvider<TargetAddresses> addresses,
-            ObjectProvider<CommandSender> senders,
-            PropagationPolicy policy) {
+            ObjectProvider<CommandSender> senders) {
         Predicate<HttpTarget> discovered = target ->
                 target.base().getPort() < 0 && addresses.stream().findAny().isPresent();
-        Predicate<HttpTarget> otherTransport = target -> policy.coversAllClients()
-                && target.isAddressedByName()
-                && senders.stream().anyMatch(sender -> sender.reaches(target.name()));
+        Predicate<HttpTarget> otherTransport = target ->
+                target.isAddressedByName() && senders.stream().anyMatch(sender -> sender.reaches(target.name()));
         return () -> plainText.configured(settings.targets().all().stream()
                 .filter(discovered.or(otherTransport).negate())
                 .toList());
@@ -159,16 +152,8 @@ public final class HttpBranchAutoConfiguration {
     }
 
     @Bean
-    PropagationPolicy httpBranchPropagationPolicy(
-            HttpBranchProperties properties, DistributedTransactionProperties common, Environment environment) {
-        return new PropagationPolicy(
-                properties.including(common),
-                BooleanProperty.read(environment, "distlock.strict").orElse(false));
-    }
-
-    @Bean
-    ClientSetupCheck httpBranchClientSetupCheck(PropagationPolicy policy, ConfigurableListableBeanFactory beans) {
-        return new ClientSetupCheck(policy, beans);
+    ClientSetupCheck httpBranchClientSetupCheck(HttpBranchSettings settings, ConfigurableListableBeanFactory beans) {
+        return new ClientSetupCheck(settings.targets(), beans);
     }
 
     @Bean
@@ -212,15 +197,11 @@ public final class HttpBranchAutoConfiguration {
             ServiceNames names,
             ProtocolProbe probe,
             TargetClients clients,
-            Environment environment,
             ObjectProvider<TransactionCoordinator> coordinator,
-            PropagationPolicy policy,
             DependentCalls dependentCalls,
             ObjectProvider<TargetInstances> instances,
             ObjectProvider<CallGuard> guards,
             ObjectProvider<CallListener> listeners) {
-        boolean probesFirst =
-                BooleanProperty.read(environment, "distlock.strict").orElseGet(policy::coversAllClients);
         Map<String, BranchCaller.Callee> callees = new HashMap<>();
         runtimes(settings).forEach((name, runtime) -> {
             HttpTarget target = settings.targets().named(name);
@@ -229,7 +210,7 @@ public final class HttpBranchAutoConfiguration {
                     (path, everyInstance) -> isSelf && !everyInstance
                             ? ProtocolProbe.Result.PRESENT
                             : probe.run(target, path, everyInstance),
-                    probesFirst,
+                    target.probesFirst(),
                     clients.waiters(),
                     System::nanoTime);
             callees.put(name, new BranchCaller.Callee(new OutgoingCalls(runtime), support));
@@ -242,7 +223,6 @@ public final class HttpBranchAutoConfiguration {
                 SingletonSupplier.of(() -> coordinator.getObject())::obtain,
                 once(guards),
                 once(listeners),
-                policy,
                 dependentCalls,
                 System::nanoTime);
     }

@@ -33,8 +33,7 @@ import org.springframework.util.unit.DataSize;
  * @param rememberedCalls Maximum number of calls tracked for replay protection. Further calls are rejected until entries expire.
  * @param encryptedNetwork Whether the network encrypts traffic between services, as a service mesh does. Disables the warning about
  *     calls without TLS.
- * @param services Names of the services that take part in transactions; the same list can be used everywhere. Also enables
- *     propagation through OpenFeign, gRPC, client beans and circuit breakers.
+ * @param services Names of the services that take part in transactions; the same list can be used everywhere.
  * @param targets Services that join this service's transactions, by service name.
  * @param server Settings of what is taken in.
  */
@@ -148,6 +147,8 @@ public record HttpBranchProperties(
      * @param sslBundle Name of the SSL bundle of its connections.
      * @param keyId Id of the secret that signs what is sent to it, if not the one that signs otherwise.
      * @param requireTransaction Whether to reject calls to it, other than GET, HEAD and OPTIONS, that carry no transaction.
+     * @param probe Whether to check that it runs distlock before calling it. If false, probes begin only after a call has succeeded without
+     *     a vote. Disable it for a gateway that responds to all probes itself.
      */
     public record Target(
             @Nullable String url,
@@ -156,7 +157,8 @@ public record HttpBranchProperties(
             @DefaultValue("5s") Duration orderTimeout,
             @Nullable String sslBundle,
             @Nullable String keyId,
-            @DefaultValue("false") boolean requireTransaction) {}
+            @DefaultValue("false") boolean requireTransaction,
+            @DefaultValue("true") boolean probe) {}
 
     /**
      * Settings of what is taken in.

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuredConnectTimeout null if the property is not set
  * @param readTimeout null if only the client and the transaction's deadline limit a call
  * @param sslBundle of its connections
+ * @param probesFirst whether it is probed before a call has succeeded without a vote
  */
 public record HttpTarget(
         String name,
@@ -25,7 +26,8 @@ public record HttpTarget(
         @Nullable Duration readTimeout,
         Duration orderTimeout,
         Optional<String> sslBundle,
-        boolean requiresTransaction) {
+        boolean requiresTransaction,
+        boolean probesFirst) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,48}");
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -49,7 +51,8 @@ public record HttpTarget(
                 settings.readTimeout(),
                 settings.orderTimeout(),
                 Optional.ofNullable(settings.sslBundle()).filter(bundle -> !bundle.isBlank()),
-                settings.requireTransaction());
+                settings.requireTransaction(),
+                settings.probe());
     }
 
     /** Applies where the client has no connect timeout of its own. */

@@ -21,7 +21,7 @@ record LogServerCheck(ServiceLogs logs, ListableBeanFactory beans, Environment e
         boolean customTransport = Stream.of(beans.getBeanNamesForType(CommandSender.class, true, false))
                 .anyMatch(name -> !name.equals("grpcBranchCommandSender"));
         if (!logs.services().isEmpty() && !http && !grpc && !customTransport) {
-            ApplicationProblems.of(beans).report(CallProblem.UNREACHABLE_LOG);
+            ApplicationProblems.of(beans).reportAtStartup(CallProblem.UNREACHABLE_LOG);
         }
     }
 

@@ -8,16 +8,14 @@ import java.util.Set;
 /**
  * An HTTP request that is about to be sent.
  *
- * @param optInClient describes the client if it propagates transactions only with {@code distlock.txn.http.services}; empty for the
- *     clients from Spring Boot's builders, which always do
  * @param clientName names the service that the client is declared for, if it has such a name
  */
-public record OutgoingRequest(String method, URI uri, Optional<String> optInClient, Optional<String> clientName) {
+public record OutgoingRequest(String method, URI uri, Optional<String> clientName) {
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
-    public OutgoingRequest(String method, URI uri, Optional<String> optInClient) {
-        this(method, uri, optInClient, Optional.empty());
+    public OutgoingRequest(String method, URI uri) {
+        this(method, uri, Optional.empty());
     }
 
     boolean isSafe() {

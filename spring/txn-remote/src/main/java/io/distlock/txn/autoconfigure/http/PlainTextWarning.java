@@ -47,7 +47,7 @@ public final class PlainTextWarning {
                         .filter(HttpTarget::isOpenToTheNetwork)
                         .map(HttpTarget::name)
                         .toList(),
-                names -> problems.report(CallProblem.PLAIN_TEXT, names));
+                names -> problems.reportAtStartup(CallProblem.PLAIN_TEXT, names));
     }
 
     private void report(List<String> services, Consumer<List<String>> reporter) {

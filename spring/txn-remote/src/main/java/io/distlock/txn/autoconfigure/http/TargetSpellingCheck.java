@@ -14,8 +14,8 @@ final class TargetSpellingCheck {
             if (properties.services().stream().noneMatch(target::equalsIgnoreCase)) {
                 properties.services().stream()
                         .filter(listed -> listed.replace("-", "").equalsIgnoreCase(target.replace("-", "")))
-                        .forEach(listed ->
-                                problems.report(CallProblem.MISSPELLED_TARGET, target, listed, inVariable(listed)));
+                        .forEach(listed -> problems.reportAtStartup(
+                                CallProblem.MISSPELLED_TARGET, target, listed, inVariable(listed)));
             }
         }
     }

@@ -54,7 +54,7 @@ class CommandProxyTests {
         URI url = URI.create("http://127.0.0.1:" + unreachable.getLocalPort());
         orders = new HttpOrders(
                 new HttpTargets(List.of(new HttpTarget(
-                        "stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.empty(), false))),
+                        "stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.empty(), false, true))),
                 clients,
                 () -> (target, base) -> {
                     lookups.incrementAndGet();
@@ -96,8 +96,8 @@ class CommandProxyTests {
     void proxiedClientIsReplacedOnlyWithItsBundle() throws Exception {
         DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("own", SslBundle.of(SslStoreBundle.NONE));
         URI url = URI.create("https://127.0.0.1:" + unreachable.getLocalPort());
-        HttpTarget target =
-                new HttpTarget("stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.of("own"), false);
+        HttpTarget target = new HttpTarget(
+                "stock", url, TestTimeout.LIMIT, null, TestTimeout.LIMIT, Optional.of("own"), false, true);
         TargetClients secure = new TargetClients(() -> bundles);
         try (BlockingClient former = secure.proxied(target, url).orElseThrow()) {
             assertThat(secure.proxied(target, url)).containsSame(former);

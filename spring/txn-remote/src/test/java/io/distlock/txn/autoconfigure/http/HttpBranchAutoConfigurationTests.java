@@ -80,8 +80,9 @@ class HttpBranchAutoConfigurationTests {
                 .withPropertyValues("distlock.txn.http.services=stock-service")
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContainingAll(
-                                "stockservice", "'stock-service'", CallProblem.MISSPELLED_TARGET.tag()));
+                        .hasStackTraceContaining("targets.stockservice")
+                        .hasStackTraceContaining("'stock-service'")
+                        .hasStackTraceContaining(CallProblem.MISSPELLED_TARGET.tag()));
         misspelled.withPropertyValues("distlock.txn.http.services=StockService").run(context -> assertThat(context)
                 .hasNotFailed());
     }
@@ -124,7 +125,7 @@ class HttpBranchAutoConfigurationTests {
     @ParameterizedTest
     @CsvSource({
         "jetty/12.1.13, local.server.port=8080, true",
-        "jetty/12.1.13, local.server.port=8080 spring.threads.virtual.enabled=true distlock.strict=true, true",
+        "jetty/12.1.13, local.server.port=8080 spring.threads.virtual.enabled=true, true",
         "jetty/12.1.13, local.server.port=8080 server.jetty.threads.max=1000, false",
         "jetty/12.1.13, deployed-as=war, false",
         "Apache Tomcat/11.0.27, local.server.port=8080, false"
@@ -206,6 +207,9 @@ class HttpBranchAutoConfigurationTests {
 
     @Test
     void secretsCanBeChangedOneAfterTheOther() {
+        String stock = "http://127.0.0.1:" + FreePorts.next();
+        String payment = "http://127.0.0.1:" + FreePorts.next();
+
         runner.withPropertyValues(
                         "distlock.txn.shutdown-timeout=10ms",
                         "distlock.txn.http.secret=",
@@ -213,14 +217,15 @@ class HttpBranchAutoConfigurationTests {
                         "distlock.txn.http.keys.new=base64:MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
                         "distlock.txn.http.signing-key=new",
                         "distlock.txn.http.targets.stock.key-id=old",
-                        "distlock.txn.http.targets.payment.read-timeout=3s")
+                        "distlock.txn.http.targets.stock.url=" + stock,
+                        "distlock.txn.http.targets.payment.url=" + payment)
                 .run(context -> {
                     assertThat(context.getBean(HttpBranchSettings.class).keys())
                             .asString()
                             .contains("current=new")
                             .doesNotContain("0123456789");
-                    assertThat(header(context, "http://stock")).contains(";k=old;");
-                    assertThat(header(context, "http://payment")).contains(";k=new;");
+                    assertThat(header(context, stock)).contains(";k=old;");
+                    assertThat(header(context, payment)).contains(";k=new;");
                 });
     }
 

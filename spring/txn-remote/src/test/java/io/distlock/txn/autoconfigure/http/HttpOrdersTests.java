@@ -35,7 +35,8 @@ class HttpOrdersTests {
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(30),
                     Optional.empty(),
-                    false))),
+                    false,
+                    true))),
             clients,
             () -> (target, base) -> addresses.remove(),
             OrderTracing.NONE,
@@ -69,7 +70,14 @@ class HttpOrdersTests {
 
     private static HttpTarget target(String name, Duration connectTimeout) {
         return new HttpTarget(
-                name, URI.create("http://127.0.0.1"), connectTimeout, null, connectTimeout, Optional.empty(), false);
+                name,
+                URI.create("http://127.0.0.1"),
+                connectTimeout,
+                null,
+                connectTimeout,
+                Optional.empty(),
+                false,
+                true);
     }
 
     @Test

@@ -44,7 +44,8 @@ class HttpTargetTests {
     /** The base of the target, after a request to it was made. */
     private static String called(String url) {
         Duration time = Duration.ofSeconds(1);
-        URI base = HttpTarget.of("stock", new HttpBranchProperties.Target(url, time, time, time, null, null, false))
+        URI base = HttpTarget.of(
+                        "stock", new HttpBranchProperties.Target(url, time, time, time, null, null, false, true))
                 .base();
         URI order = HttpRequest.newBuilder(URI.create(base + ORDER)).build().uri();
         assertThat(order.getRawPath()).isEqualTo(base.getRawPath() + ORDER).doesNotContain("//txn");

@@ -63,7 +63,8 @@ class LogServerCheckTests {
                 .withPropertyValues(setting, "distlock.diagnostics.reject=" + CallProblem.UNREACHABLE_LOG.id())
                 .run(context -> {
                     if (reported) {
-                        assertThat(context.getStartupFailure()).hasMessageContaining(CallProblem.UNREACHABLE_LOG.tag());
+                        assertThat(context.getStartupFailure())
+                                .hasStackTraceContaining(CallProblem.UNREACHABLE_LOG.tag());
                     } else {
                         assertThat(context.getStartupFailure()).isNull();
                     }

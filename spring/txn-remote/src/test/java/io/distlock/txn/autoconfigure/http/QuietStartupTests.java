@@ -28,7 +28,7 @@ import org.springframework.mock.env.MockEnvironment;
 /** The log is shared, so these services send no requests. */
 class QuietStartupTests {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.txn.autoconfigure.http");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems.calls");
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

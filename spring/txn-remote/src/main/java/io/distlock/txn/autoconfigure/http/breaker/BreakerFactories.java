@@ -23,7 +23,7 @@ record BreakerFactories(Supplier<BreakerRuns> runs, Problems problems) implement
             return bean;
         }
         if (Modifier.isFinal(bean.getClass().getModifiers()) || NativeDetector.inNativeImage()) {
-            problems.report(CallProblem.BREAKER_FACTORY, name);
+            problems.reportAtStartup(CallProblem.BREAKER_FACTORY, name);
             return bean;
         }
         return proxy(bean, invocation -> {

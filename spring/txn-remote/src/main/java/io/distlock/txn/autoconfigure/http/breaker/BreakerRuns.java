@@ -4,7 +4,6 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.http.PropagationPolicy;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -17,14 +16,12 @@ import org.jspecify.annotations.Nullable;
 public final class BreakerRuns {
 
     private final BranchCaller caller;
-    private final PropagationPolicy policy;
 
     @SuppressWarnings("ThreadLocalUsage") // one for each application context
     private final ThreadLocal<@Nullable Boolean> exempt = new ThreadLocal<>();
 
-    BreakerRuns(BranchCaller caller, PropagationPolicy policy) {
+    BreakerRuns(BranchCaller caller) {
         this.caller = caller;
-        this.policy = policy;
     }
 
     /** Declares that the next breaker on this thread guards no participant, so that its fallback does not cause a rollback. */
@@ -33,9 +30,9 @@ public final class BreakerRuns {
         return exempt::remove;
     }
 
-    /** Empty outside a transaction. */
+    /** Empty outside a transaction. Without targets, a fallback cannot hide a call to a participant, so it causes no rollback. */
     Optional<Run> begin(String breaker) {
-        boolean rollsBack = exempt.get() == null && policy.coversAllClients();
+        boolean rollsBack = exempt.get() == null && caller.hasTargets();
         exempt.remove();
         return caller.currentOrCarried().map(transaction -> new Run(breaker, transaction, rollsBack));
     }

@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.http.breaker;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
-import io.distlock.txn.autoconfigure.http.PropagationPolicy;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,8 +19,8 @@ import org.springframework.util.function.SingletonSupplier;
 public final class HttpBranchCloudBreakerAutoConfiguration {
 
     @Bean
-    BreakerRuns httpBranchBreakerRuns(BranchCaller caller, PropagationPolicy policy) {
-        return new BreakerRuns(caller, policy);
+    BreakerRuns httpBranchBreakerRuns(BranchCaller caller) {
+        return new BreakerRuns(caller);
     }
 
     @Bean

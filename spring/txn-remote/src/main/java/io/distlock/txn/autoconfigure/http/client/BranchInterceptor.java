@@ -30,45 +30,23 @@ public final class BranchInterceptor implements ClientHttpRequestInterceptor, Or
 
     private final Supplier<BranchCaller> caller;
     private final Supplier<TargetClients> clients;
-    private final Optional<String> optInClient;
 
-    /** @param optInClient see {@link OutgoingRequest} */
-    private BranchInterceptor(
-            Supplier<BranchCaller> caller, Supplier<TargetClients> clients, Optional<String> optInClient) {
+    private BranchInterceptor(Supplier<BranchCaller> caller, Supplier<TargetClients> clients) {
         this.caller = caller;
         this.clients = clients;
-        this.optInClient = optInClient;
     }
 
-    /** Returns an interceptor for the clients from Spring Boot's builders. It looks the beans up at first use. */
+    /** Returns an interceptor that looks the beans up at first use. */
     public static BranchInterceptor of(ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
         return new BranchInterceptor(
                 SingletonSupplier.of(() -> caller.getObject())::obtain,
-                SingletonSupplier.of(() -> clients.getObject())::obtain,
-                Optional.empty());
+                SingletonSupplier.of(() -> clients.getObject())::obtain);
     }
 
-    /** Returns an interceptor for a client that propagates only with {@code distlock.txn.http.services}. */
-    BranchInterceptor optIn(String client) {
-        return new BranchInterceptor(caller, clients, Optional.of(client));
-    }
-
-    public BranchInterceptor ofBean(String name) {
-        return optIn("bean '%s'".formatted(name));
-    }
-
-    /** Returns the interceptor that takes this one's place if the application removes it. */
-    BranchInterceptor restored() {
-        return optInClient.isPresent() ? this : optIn("a client whose interceptors were replaced");
-    }
-
-    /** Becomes the first of the chain, unless it has one already. The one for Spring Boot's builders replaces any other. */
+    /** Adds a copy at the start of a chain that has none. Its identity distinguishes a second interceptor from a retry of this one. */
     void addTo(List<ClientHttpRequestInterceptor> chain) {
-        if (optInClient.isEmpty()) {
-            chain.removeIf(BranchInterceptor.class::isInstance);
-        }
         if (chain.stream().noneMatch(BranchInterceptor.class::isInstance)) {
-            chain.add(0, this);
+            chain.add(0, new BranchInterceptor(caller, clients));
         }
     }
 
@@ -101,8 +79,8 @@ public final class BranchInterceptor implements ClientHttpRequestInterceptor, Or
         return HIGHEST_PRECEDENCE;
     }
 
-    private OutgoingRequest describe(HttpMethod method, URI uri) {
-        return new OutgoingRequest(method.name(), uri, optInClient);
+    private static OutgoingRequest describe(HttpMethod method, URI uri) {
+        return new OutgoingRequest(method.name(), uri);
     }
 
     private ClientHttpResponse send(

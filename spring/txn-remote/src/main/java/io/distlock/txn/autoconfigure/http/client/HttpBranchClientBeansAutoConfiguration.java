@@ -39,8 +39,7 @@ public final class HttpBranchClientBeansAutoConfiguration {
         RestClientHttpServiceGroupConfigurer httpBranchRestClientGroups(
                 ObjectProvider<BranchCaller> caller, ObjectProvider<TargetClients> clients) {
             BranchInterceptor interceptor = BranchInterceptor.of(caller, clients);
-            return groups -> groups.forEachClient((group, builder) ->
-                    RestClients.attach(builder, interceptor.optIn("HTTP service group '%s'".formatted(group.name()))));
+            return groups -> groups.forEachClient((group, builder) -> RestClients.attach(builder, interceptor));
         }
     }
 }

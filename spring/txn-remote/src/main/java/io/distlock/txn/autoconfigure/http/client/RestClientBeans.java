@@ -33,11 +33,11 @@ final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingl
         }
         if (bean instanceof RestTemplate template) {
             templates.add(name);
-            RestTemplateGuard.attach(template, interceptor.ofBean(name));
+            RestTemplateGuard.attach(template, interceptor);
         } else if (bean instanceof RestClient.Builder builder) {
-            RestClients.attach(builder, interceptor.ofBean(name));
+            RestClients.attach(builder, interceptor);
         } else if (bean instanceof RestClient client && isBuiltBySpring(client)) {
-            return RestClients.attach(client.mutate(), interceptor.ofBean(name)).build();
+            return RestClients.attach(client.mutate(), interceptor).build();
         }
         return bean;
     }
@@ -47,7 +47,7 @@ final class RestClientBeans implements BeanPostProcessor, SmartInitializingSingl
     public void afterSingletonsInstantiated() {
         for (String name : templates) {
             if (beans.getSingleton(name) instanceof RestTemplate template && !(template instanceof ScopedObject)) {
-                RestTemplateGuard.attach(template, interceptor.ofBean(name));
+                RestTemplateGuard.attach(template, interceptor);
             }
         }
     }

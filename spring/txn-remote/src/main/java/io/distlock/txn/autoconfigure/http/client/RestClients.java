@@ -61,7 +61,7 @@ public final class RestClients {
         // The client shares its list with the builder. This copy omits what was added to the builder later, as a client
         // without
         // interceptors does, and restores an interceptor that the application removed.
-        interceptor.restored().addTo(chain);
+        interceptor.addTo(chain);
         Field predicate = fields.buffering();
         var buffering =
                 predicate == null ? null : (BiPredicate<URI, HttpMethod>) ReflectionUtils.getField(predicate, client);

@@ -13,10 +13,9 @@ record RestTemplateBuilderBeans(BranchInterceptor interceptor) implements BeanPo
         if (bean.getClass() != RestTemplateBuilder.class) {
             return bean; // a copy would lose the type of a subclass, mock or scoped proxy
         }
-        BranchInterceptor own = interceptor.ofBean(name);
-        return ((RestTemplateBuilder) bean).additionalInterceptors(own).additionalCustomizers(template -> {
-            template.getInterceptors().remove(own); // it may follow the load balancer
-            RestTemplateGuard.attach(template, own);
+        return ((RestTemplateBuilder) bean).additionalInterceptors(interceptor).additionalCustomizers(template -> {
+            template.getInterceptors().remove(interceptor); // it may follow the load balancer
+            RestTemplateGuard.attach(template, interceptor);
         });
     }
 }

@@ -35,12 +35,12 @@ public final class RestTemplateGuard implements ClientHttpRequestInitializer {
     private static final boolean CAN_BUFFER = ClassUtils.hasMethod(RestTemplate.class, "getBufferingPredicate");
 
     private final RestTemplate template;
-    private final BranchInterceptor restored;
+    private final BranchInterceptor interceptor;
     private volatile boolean wasEmptied;
 
-    private RestTemplateGuard(RestTemplate template, BranchInterceptor restored) {
+    private RestTemplateGuard(RestTemplate template, BranchInterceptor interceptor) {
         this.template = template;
-        this.restored = restored;
+        this.interceptor = interceptor;
     }
 
     /** Puts the interceptor first in the chain, where the URI still has the service name, unless the chain has one like it. */
@@ -48,7 +48,7 @@ public final class RestTemplateGuard implements ClientHttpRequestInitializer {
         RestTemplate template =
                 AopProxyUtils.getSingletonTarget(candidate) instanceof RestTemplate target ? target : candidate;
         interceptor.addTo(template.getInterceptors());
-        RestTemplateGuard guard = new RestTemplateGuard(template, interceptor.restored());
+        RestTemplateGuard guard = new RestTemplateGuard(template, interceptor);
         List<ClientHttpRequestInitializer> initializers = template.getClientHttpRequestInitializers();
         if (initializers.stream()
                 .noneMatch(present -> present instanceof RestTemplateGuard other && other.template == template)) {
@@ -65,7 +65,7 @@ public final class RestTemplateGuard implements ClientHttpRequestInitializer {
     public void initialize(ClientHttpRequest request) {
         restore();
         if (wasEmptied && !request.getClass().getName().equals(INTERCEPTED_REQUEST)) {
-            restored.reportMissed(request);
+            interceptor.reportMissed(request);
         }
     }
 
@@ -74,7 +74,7 @@ public final class RestTemplateGuard implements ClientHttpRequestInitializer {
         if (interceptors.isEmpty()) {
             wasEmptied = true; // requests that were created in this state have no chain
         }
-        restored.addTo(interceptors);
+        interceptor.addTo(interceptors);
         enableStreaming();
     }
 

@@ -51,8 +51,8 @@ final class FeignBranches {
                 .anyMatch(sending::contains)) {
             return delegate.execute(request, options);
         }
-        Optional<BranchCall> call = caller.open(new OutgoingRequest(
-                request.httpMethod().name(), parse(request.url()), Optional.of("OpenFeign"), clientName(request)));
+        Optional<BranchCall> call = caller.open(
+                new OutgoingRequest(request.httpMethod().name(), parse(request.url()), clientName(request)));
         return call.isPresent()
                 ? send(delegate, call.get(), request, options)
                 : delegate.execute(withContext(request, Optional.empty()), options);

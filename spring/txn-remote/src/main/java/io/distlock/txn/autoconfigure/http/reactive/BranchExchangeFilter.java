@@ -31,12 +31,9 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
     private static final String STEP = RunningStep.class.getName();
 
     private final Supplier<BranchCaller> caller;
-    private final Optional<String> optInClient;
 
-    /** @param optInClient see {@link OutgoingRequest} */
-    public BranchExchangeFilter(Supplier<BranchCaller> caller, Optional<String> optInClient) {
+    public BranchExchangeFilter(Supplier<BranchCaller> caller) {
         this.caller = caller;
-        this.optInClient = optInClient;
     }
 
     /** Becomes the first filter, which sees the service name before a load balancer replaces it, unless the builder has one like it. */
@@ -71,7 +68,7 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
     private Optional<BranchCall> open(ClientRequest request, ContextView context) {
         try (TransactionCoordinator.Scope step =
                 RunningStep.resume(request.attribute(STEP).map(RunningStep.class::cast))) {
-            OutgoingRequest outgoing = new OutgoingRequest(request.method().name(), request.url(), optInClient);
+            OutgoingRequest outgoing = new OutgoingRequest(request.method().name(), request.url());
             Optional<Transaction> transaction = transaction(request, context);
             Optional<BranchCall> call = caller.get().open(outgoing, transaction);
             if (call.isEmpty() && transaction.isEmpty()) {

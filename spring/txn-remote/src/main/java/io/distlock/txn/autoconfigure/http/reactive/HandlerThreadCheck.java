@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
-import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.remote.RemoteBranch;
 import org.springframework.http.HttpMethod;
 
@@ -22,12 +21,9 @@ final class HandlerThreadCheck {
         if (hasWork || HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method)) {
             return;
         }
-        TransactionProblems problems = branch.subordinate().problems();
-        String name = handler.isEmpty() ? "a request" : handler;
-        if (branch.subordinate().hasCalls()) { // a lookup may be all its work, which released settings accept
-            problems.application().warn(CallProblem.HANDLER_ON_OTHER_THREAD, name);
-        } else {
-            problems.reportAtCommit(CallProblem.HANDLER_ON_OTHER_THREAD, name);
-        }
+        branch.subordinate()
+                .problems()
+                .application()
+                .warn(CallProblem.HANDLER_ON_OTHER_THREAD, handler.isEmpty() ? "a request" : handler);
     }
 }

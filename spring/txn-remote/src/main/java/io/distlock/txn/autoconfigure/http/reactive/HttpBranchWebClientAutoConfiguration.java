@@ -5,7 +5,6 @@ import io.distlock.txn.autoconfigure.http.DeclaredBeans;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.autoconfigure.http.TargetClients;
 import java.util.Objects;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -37,7 +36,7 @@ public final class HttpBranchWebClientAutoConfiguration {
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     WebClientCustomizer httpBranchWebClientCustomizer(BranchCaller caller) {
-        return new BranchExchangeFilter(() -> caller, Optional.empty())::addTo;
+        return new BranchExchangeFilter(() -> caller)::addTo;
     }
 
     /** Exists before most other beans, so it looks up the rest when it is needed. */

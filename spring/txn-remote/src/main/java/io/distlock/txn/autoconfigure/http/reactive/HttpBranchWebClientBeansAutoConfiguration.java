@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,7 +20,7 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
 
     @Bean
     static WebClientBeans httpBranchWebClientBeans(ObjectProvider<BranchCaller> caller) {
-        return new WebClientBeans(SingletonSupplier.of(() -> caller.getObject())::obtain);
+        return new WebClientBeans(new BranchExchangeFilter(SingletonSupplier.of(() -> caller.getObject())::obtain));
     }
 
     /** For applications without Spring Boot's client module, which applies the customizers to groups. */
@@ -31,9 +30,8 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
 
         @Bean
         WebClientHttpServiceGroupConfigurer httpBranchWebClientGroups(BranchCaller caller) {
-            return groups -> groups.forEachClient((group, builder) -> new BranchExchangeFilter(
-                            () -> caller, Optional.of("HTTP service group '%s'".formatted(group.name())))
-                    .addTo(builder));
+            BranchExchangeFilter filter = new BranchExchangeFilter(() -> caller);
+            return groups -> groups.forEachClient((group, builder) -> filter.addTo(builder));
         }
     }
 }

@@ -1,15 +1,12 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
-import io.distlock.txn.autoconfigure.http.BranchCaller;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /** Adds the {@link BranchExchangeFilter} to client beans that do not come from Spring Boot's builder, such as most load-balanced ones. */
-record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcessor {
+record WebClientBeans(BranchExchangeFilter filter) implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -17,15 +14,11 @@ record WebClientBeans(Supplier<BranchCaller> caller) implements BeanPostProcesso
             return bean; // its targets are processed, and its scope may not be active
         }
         if (bean instanceof WebClient.Builder builder) {
-            filter(name).addTo(builder);
+            filter.addTo(builder);
         } else if (bean instanceof WebClient client && isBuiltBySpring(client)) {
-            return filter(name).addTo(client.mutate()).build();
+            return filter.addTo(client.mutate()).build();
         }
         return bean;
-    }
-
-    private BranchExchangeFilter filter(String name) {
-        return new BranchExchangeFilter(caller, Optional.of("bean '%s'".formatted(name)));
     }
 
     /** Such a client is immutable, so a copy can replace it. A mock or a decorator must keep its identity. */

@@ -5,16 +5,20 @@ import static org.mockito.Mockito.mock;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.CallProblem;
+import io.distlock.spring.settings.ApplicationProblems;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.circuitbreaker.AbstractCircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
+import org.springframework.mock.env.MockEnvironment;
 
 class BreakerFactoriesTests {
 
     @Test
-    void strictModeRejectsAFinalFactory() {
-        BreakerFactories factories = new BreakerFactories(() -> mock(BreakerRuns.class), Problems.withDefaults());
+    void finalFactoryIsReported() {
+        Problems rejecting = ApplicationProblems.create(
+                new MockEnvironment().withProperty("distlock.diagnostics.reject", CallProblem.BREAKER_FACTORY.id()));
+        BreakerFactories factories = new BreakerFactories(() -> mock(BreakerRuns.class), rejecting);
 
         assertThatThrownBy(() -> factories.postProcessAfterInitialization(new FinalFactory(), "breakers"))
                 .hasMessageContainingAll(CallProblem.BREAKER_FACTORY.tag(), "'breakers'");

@@ -63,7 +63,6 @@ final class ClientApplication {
                         "distlock.txn.shutdown-timeout=1ms",
                         "distlock.txn.http.enabled=true",
                         "distlock.txn.http.secret=0123456789abcdef0123456789abcdef",
-                        "distlock.txn.http.services=stock",
                         "distlock.txn.http.targets.stock.connect-timeout=2m",
                         "distlock.txn.http.targets.stock.url=" + stock.url());
     }

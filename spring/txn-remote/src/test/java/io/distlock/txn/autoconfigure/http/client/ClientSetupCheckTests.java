@@ -28,7 +28,7 @@ class ClientSetupCheckTests {
     @AutoClose
     private final Warnings warnings = new Warnings();
 
-    private final ApplicationContextRunner application = calling(stock).withPropertyValues("distlock.strict=true");
+    private final ApplicationContextRunner application = calling(stock);
 
     @ParameterizedTest
     @ValueSource(

@@ -5,6 +5,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.callin
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.CallProblem;
@@ -12,6 +13,7 @@ import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.autoconfigure.http.CallGuard;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
 import io.distlock.txn.autoconfigure.tcc.DistributedTransactionTccAutoConfiguration;
@@ -19,23 +21,28 @@ import io.distlock.txn.tcc.Cancel;
 import io.distlock.txn.tcc.Fence;
 import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
+import java.net.URI;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.restclient.RestTemplateBuilder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
@@ -63,8 +70,8 @@ class EscapingCallTests {
 
     @ParameterizedTest
     @EnumSource
-    void unsafeRequestToAnUnlistedAddressWarnsOncePerMethodEvenInStrictMode(Client client) {
-        calling(stock).withPropertyValues("distlock.strict=true").run(context -> {
+    void unsafeRequestToAnUnlistedAddressWarnsOncePerMethod(Client client) {
+        calling(stock).run(context -> {
             Runnable call = client.post(context, other.url() + "/debit?token=hidden");
 
             assertThat(inTransaction(context, call)).isNull();
@@ -150,7 +157,7 @@ class EscapingCallTests {
 
     @Test
     void callThroughATemplateWhoseInterceptorsWereJustRemovedIsReported() {
-        calling(stock).withPropertyValues("distlock.strict=true").run(context -> {
+        calling(stock).run(context -> {
             RestTemplate template = context.getBean(RestTemplateBuilder.class).build();
             template.setInterceptors(List.of());
 
@@ -159,6 +166,75 @@ class EscapingCallTests {
         });
 
         assertThat(stock.requests("/take")).isEmpty();
+    }
+
+    @Test
+    void callToAnUnlistedServiceIsNotSent() {
+        calling(stock).run(context -> assertThat(inTransaction(context, () -> callIds(context)))
+                .hasMessageContainingAll(
+                        CallProblem.UNLISTED_SERVICE.tag(),
+                        "distlock.txn.http.targets.ids.url",
+                        "distlock.txn.independent-services"));
+
+        assertThat(other.requests("/")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"distlock.txn.independent-services=ids, false", "distlock.diagnostics.warn=calls.unlisted-service, true"
+    })
+    void acceptedServiceIsCalledWithoutTheTransaction(String setting, boolean warns) {
+        calling(stock).withPropertyValues(setting).run(context -> assertThat(
+                        inTransaction(context, () -> callIds(context)))
+                .isNull());
+
+        assertThat(other.requests("/next")).hasSize(1).noneMatch(Received::hasTransaction);
+        assertThat(warnings.text().contains(WARNING)).isEqualTo(warns);
+    }
+
+    @Test
+    void serviceWithAUrlJoinsWhenItIsCalledByName() {
+        calling(stock)
+                .withPropertyValues("distlock.txn.http.targets.ids.url=" + other.url())
+                .run(context -> inTransaction(context, () -> callIds(context)));
+
+        assertThat(other.requests("/next")).hasSize(1).allMatch(Received::hasTransaction);
+    }
+
+    @Test
+    void ownClientBeansJoinWhateverStrictIs() {
+        calling(stock)
+                .withPropertyValues("distlock.strict=false")
+                .withBean(RestTemplate.class, () -> new RestTemplate())
+                .withBean(WebClient.class, () -> WebClient.create(stock.url()))
+                .run(context -> {
+                    inTransaction(context, () -> context.getBean(RestTemplate.class)
+                            .postForLocation(stock.url() + "/take", null));
+                    inTransaction(context, () -> context.getBean(WebClient.class)
+                            .post()
+                            .uri("/take")
+                            .retrieve()
+                            .toBodilessEntity()
+                            .block());
+                });
+
+        assertThat(stock.requests("/take")).hasSize(2).allMatch(Received::hasTransaction);
+    }
+
+    @Test
+    void clientBeanOnTheRequestFactoryOfAnotherOpensOneBranch() {
+        AtomicInteger calls = new AtomicInteger();
+        CallGuard counting = service -> {
+            calls.incrementAndGet();
+            return mock(CallGuard.Permit.class);
+        };
+
+        calling(stock)
+                .withBean(CallGuard.class, () -> counting)
+                .withUserConfiguration(Stacked.class)
+                .run(context -> inTransaction(context, () -> context.getBean("outer", RestTemplate.class)
+                        .postForLocation(stock.url() + "/take", null)));
+
+        assertThat(calls).hasValue(1);
     }
 
     @Test
@@ -184,6 +260,18 @@ class EscapingCallTests {
         calling(stock).withUserConfiguration(RequestScoped.class).run(context -> assertThat(
                         List.of("template", "restClients", "webClients"))
                 .allMatch(name -> context.getBean(name) instanceof ScopedObject));
+    }
+
+    /** Calls {@code http://ids}, which the request factory resolves as a load balancer would. */
+    private void callIds(ApplicationContext context) {
+        context.getBean(RestClient.Builder.class)
+                .requestFactory((uri, method) -> new SimpleClientHttpRequestFactory()
+                        .createRequest(URI.create(other.url() + uri.getPath()), method))
+                .build()
+                .post()
+                .uri("http://ids/next")
+                .retrieve()
+                .toBodilessEntity();
     }
 
     @TccParticipant(value = "payments", fence = Fence.INTENT)
@@ -220,6 +308,19 @@ class EscapingCallTests {
     @ImportHttpServices(group = "reactive", types = Reactive.class, clientType = ClientType.WEB_CLIENT)
     @Configuration(proxyBeanMethods = false)
     static class Groups {}
+
+    static class Stacked {
+
+        @Bean
+        RestTemplate inner() {
+            return new RestTemplate();
+        }
+
+        @Bean
+        RestTemplate outer(RestTemplate inner) {
+            return new RestTemplate(inner.getRequestFactory());
+        }
+    }
 
     static class RequestScoped {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ServiceWithoutDistlockTests {
@@ -35,17 +36,19 @@ class ServiceWithoutDistlockTests {
                     401, 401, true, 1
                     403, 200, true, 1
                     302, 302, true, 1
-                    # Not strict
+                    # Without the first probe
                     404, 200, false, 1
                     # A participant behind a gateway that routes only calls, and an unavailable one
                     404, 413, true, 3
                     503, 503, true, 3
                     """)
-    void callsAreSentUntilTheyAreKnownToFail(int protocolPaths, int callPath, boolean strict, int sent) {
+    void callsAreSentUntilTheyAreKnownToFail(int protocolPaths, int callPath, boolean probe, int sent) {
         stock.respondToProbes(protocolPaths, callPath);
 
         calling(stock)
-                .withPropertyValues("distlock.strict=" + strict, "distlock.txn.http.targets.stock.order-timeout=2m")
+                .withPropertyValues(
+                        "distlock.txn.http.targets.stock.probe=" + probe,
+                        "distlock.txn.http.targets.stock.order-timeout=2m")
                 .run(context -> {
                     Runnable call = Client.REST_CLIENT.post(context, stock.url() + "/take");
                     for (int i = 0; i < 3; i++) {
@@ -56,6 +59,23 @@ class ServiceWithoutDistlockTests {
                 });
 
         assertThat(stock.requests("/take")).hasSize(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"distlock.strict=true", "distlock.strict=false", "distlock.txn.http.services=stock"})
+    void probePrecedesTheFirstCallAndItsRejectionNamesTheSetting(String setting) {
+        stock.respondToProbes(404, 200);
+
+        calling(stock)
+                .withPropertyValues(setting, "distlock.txn.http.targets.stock.order-timeout=2m")
+                .run(context -> assertThat(
+                                inTransaction(context, Client.REST_CLIENT.post(context, stock.url() + "/take")))
+                        .hasMessageContainingAll(
+                                CallProblem.SERVICE_WITHOUT_DISTLOCK.tag(),
+                                "distlock.txn.http.targets.stock.probe=false"));
+
+        assertThat(stock.requests("/take")).isEmpty();
+        assertThat(warnings.text()).contains("distlock.txn.http.targets.stock.probe=false");
     }
 
     @Test
@@ -113,7 +133,7 @@ class ServiceWithoutDistlockTests {
     @Test
     void participantCannotBeIndependent() {
         calling(stock)
-                .withPropertyValues("distlock.txn.independent-services=Stock")
+                .withPropertyValues("distlock.txn.http.services=stock", "distlock.txn.independent-services=Stock")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("'stock' is listed both"));
     }
 }

@@ -5,19 +5,25 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Collects the warnings about remote calls until it is closed. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(BranchCaller.class.getPackageName());
+    private final List<Logger> loggers = Stream.of(BranchCaller.class.getPackageName(), "io.distlock.problems.calls")
+            .map(name -> (Logger) LoggerFactory.getLogger(name))
+            .toList();
     private final StringBuilder text = new StringBuilder();
 
     Warnings() {
         start();
-        logger.setLevel(Level.WARN);
-        logger.setAdditive(false);
-        logger.addAppender(this);
+        for (Logger logger : loggers) {
+            logger.setLevel(Level.WARN);
+            logger.setAdditive(false);
+            logger.addAppender(this);
+        }
     }
 
     synchronized String text() {
@@ -31,8 +37,10 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseabl
 
     @Override
     public void close() {
-        logger.detachAppender(this);
-        logger.setAdditive(true);
-        logger.setLevel(null);
+        for (Logger logger : loggers) {
+            logger.detachAppender(this);
+            logger.setAdditive(true);
+            logger.setLevel(null);
+        }
     }
 }

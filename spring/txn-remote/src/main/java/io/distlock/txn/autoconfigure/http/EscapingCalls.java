@@ -9,26 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Decides whether clients other than Spring Boot's builders propagate transactions, and reports calls that leave one. Those clients are
- * opt-in, because an existing application may use them for services that cannot vote. Thread-safe.
- */
-public final class PropagationPolicy {
+/** Reports calls that are about to leave their transaction, and throws if that is rejected. Thread-safe. */
+final class EscapingCalls {
 
     private static final int ADDRESSES_PER_METHOD_MAX = 10;
     private static final int METHODS_MAX = 1_000;
 
-    private final boolean coversAllClients;
-
     private final Map<String, Set<String>> reportedAddresses = new ConcurrentHashMap<>();
-
-    PropagationPolicy(HttpBranchProperties properties, boolean isStrict) {
-        this.coversAllClients = isStrict || !properties.services().isEmpty();
-    }
-
-    public boolean coversAllClients() {
-        return coversAllClients;
-    }
 
     /** Reports a call that reaches a service at an address other than its configured one. */
     void otherAddress(Transaction transaction, String service) {
@@ -36,7 +23,7 @@ public final class PropagationPolicy {
     }
 
     void unknownService(Transaction transaction, String service) {
-        TransactionProblems.of(transaction).reportWithName(CallProblem.UNLISTED_SERVICE, service);
+        TransactionProblems.of(transaction).reportWithName(CallProblem.UNLISTED_SERVICE, service, service);
     }
 
     void misspelledService(Transaction transaction, String service, String listed) {
@@ -62,7 +49,7 @@ public final class PropagationPolicy {
         }
     }
 
-    /** Only warns, also in strict mode, because the request may be meant to stay outside. */
+    /** Only warns, because the request may be meant to stay outside. */
     void chainedRequest(Transaction transaction, String service) {
         TransactionProblems.of(transaction)
                 .report(CallProblem.CHAINED_REQUEST, transaction.options().name(), service);
@@ -70,10 +57,6 @@ public final class PropagationPolicy {
 
     void missedInterceptor(Transaction transaction, String service) {
         TransactionProblems.of(transaction).reportWithName(CallProblem.INTERCEPTOR_REMOVED, service);
-    }
-
-    void uncoveredClient(Transaction transaction, String service, String client) {
-        TransactionProblems.of(transaction).reportWithName(CallProblem.UNCOVERED_CLIENT, service, client);
     }
 
     void separateTransaction(Transaction transaction, String service) {
