@@ -12,6 +12,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 public final class DistlockDisabledAutoConfiguration {
 
     DistlockDisabledAutoConfiguration(BeanFactory beans) {
-        ApplicationProblems.of(beans).report(LockProblem.DISABLED);
+        ApplicationProblems.of(beans).reportAtStartup(LockProblem.DISABLED);
     }
 }

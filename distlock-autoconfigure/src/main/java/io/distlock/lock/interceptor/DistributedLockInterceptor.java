@@ -1,6 +1,7 @@
 package io.distlock.lock.interceptor;
 
 import io.distlock.concurrent.Retainable;
+import io.distlock.diagnostics.StartupRejections;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockNotAcquiredException;
@@ -50,6 +51,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
     private final OptimisticSupport optimistic;
     private final OptimisticTransactions transactions;
     private final OptimisticAttempts attempts;
+    private final StartupRejections rejections;
 
     DistributedLockInterceptor(LockAdviceParts parts, AnnotatedLocks annotatedLocks, OptimisticAttempts attempts) {
         this.managers = parts.managers();
@@ -59,6 +61,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         this.observer = parts.observer();
         this.optimistic = parts.optimistic();
         this.attempts = attempts;
+        this.rejections = parts.problems().startup();
         this.afterTransaction =
                 SpringTransactions.arePresent() ? new SpringAfterTransaction(parts.problems()) : AfterTransaction.NEVER;
         this.threadTransactions =
@@ -87,6 +90,7 @@ final class DistributedLockInterceptor implements MethodInterceptor {
         boolean needsLock;
         LockedCall call;
         try {
+            rejections.failIfAny();
             needsLock = operation.needsLock(invocation.getArguments());
             call = needsLock ? lockedCall(invocation, operation) : null;
             if (call != null && operation.optimistic().isEmpty()) {

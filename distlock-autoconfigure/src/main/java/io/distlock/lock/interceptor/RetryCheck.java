@@ -22,7 +22,7 @@ final class RetryCheck {
                 && operation.optimistic().isEmpty()
                 && !operation.template().minHoldTime().orElse(Duration.ZERO).isZero();
         if (holdsAfterFailure && (isRetryable(operation.method()) || isRetryable(type))) {
-            problems.report(
+            problems.reportAtStartup(
                     LockProblem.RETRY_MEETS_HOLD_TIME,
                     DistributedLockConfigurationException.describe(operation.method()),
                     operation.name());

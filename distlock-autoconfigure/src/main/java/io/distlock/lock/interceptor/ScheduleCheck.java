@@ -24,7 +24,7 @@ final class ScheduleCheck {
                 && operation.optimistic().isEmpty()
                 && AnnotatedElementUtils.getMergedRepeatableAnnotations(operation.method(), Scheduled.class).stream()
                         .anyMatch(schedule -> hold.equals(rateOf(schedule, placeholders)))) {
-            problems.report(
+            problems.reportAtStartup(
                     LockProblem.HOLD_EQUALS_RATE,
                     DistributedLockConfigurationException.describe(operation.method()),
                     operation.name());

@@ -3,6 +3,7 @@ package io.distlock.lock.interceptor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -98,34 +99,10 @@ class IneffectiveLockTests {
                 arguments(OnInterface.class, AnnotationProblem.LOCK_ON_CLASS, "@StockLock"),
                 arguments(OnConstructor.class, AnnotationProblem.ON_CONSTRUCTOR, "OnConstructor"),
                 arguments(FinalIdentityKey.class, LockProblem.IDENTITY_KEY, "FinalIdentityKey"),
-                arguments(EnumHashKey.class, LockProblem.IDENTITY_KEY, "java.lang.Thread$State"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("certainMistakes")
-    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, Problem problem, String detail) {
-        Application.start(bean).close();
-
-        assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
-        assertThatThrownBy(() -> strict(bean).close())
-                .hasStackTraceContaining(problem.tag())
-                .hasStackTraceContaining(detail);
-    }
-
-    static Stream<Arguments> probableMistakes() {
-        return Stream.of(
-                arguments(Closing.class, AnnotationProblem.ON_INFERRED_CALLBACK, "an inferred destroy method"),
+                arguments(EnumHashKey.class, LockProblem.IDENTITY_KEY, "java.lang.Thread$State"),
                 arguments(RegistersSingleton.class, AnnotationProblem.REGISTERED_SINGLETON, "registerBean"),
-                arguments(LockedFallback.class, AnnotationProblem.ON_INFERRED_CALLBACK, "a fallback method"),
-                arguments(FromTwoInterfaces.class, AnnotationProblem.OVERRIDDEN_LOCK, "buy("),
-                arguments(OnClassAndMethod.class, AnnotationProblem.LOCK_ON_CLASS_AND_METHOD, "@StockLock"),
-                arguments(WaitWithoutUnit.class, AnnotationProblem.DURATION_WITHOUT_UNIT, "500ms"),
                 arguments(LostKey.class, AnnotationProblem.ATTRIBUTES_IGNORED, "@StockLock is ignored with its key"),
                 arguments(WithoutAlias.class, AnnotationProblem.MISSING_ALIAS, "key of @UnaliasedLock"),
-                arguments(IdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "key = \"'order:' + #order\""),
-                arguments(NestedIdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "#lines"),
-                arguments(ListKey.class, LockProblem.COLLECTION_KEY, "key = \"#phones\""),
-                arguments(ConcatenatedArrayKey.class, LockProblem.COLLECTION_KEY, "put the collection in keys"),
                 arguments(OtherLock.class, AnnotationProblem.SELF_INVOCATION, "called from other()"),
                 arguments(WeakerMode.class, AnnotationProblem.SELF_INVOCATION, "called from read()"),
                 arguments(Optimistic.class, AnnotationProblem.SELF_INVOCATION, "called from edit()"),
@@ -136,16 +113,40 @@ class IneffectiveLockTests {
     }
 
     @ParameterizedTest
+    @MethodSource("certainMistakes")
+    void certainMistakeFailsStartupAndOtherwiseWarns(Class<?> bean, Problem problem, String detail) {
+        lenient(bean).close();
+
+        assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
+        assertThatThrownBy(() -> Application.start(bean).close())
+                .hasStackTraceContaining(problem.tag())
+                .hasStackTraceContaining(detail);
+    }
+
+    static Stream<Arguments> probableMistakes() {
+        return Stream.of(
+                arguments(Closing.class, AnnotationProblem.ON_INFERRED_CALLBACK, "an inferred destroy method"),
+                arguments(LockedFallback.class, AnnotationProblem.ON_INFERRED_CALLBACK, "a fallback method"),
+                arguments(FromTwoInterfaces.class, AnnotationProblem.OVERRIDDEN_LOCK, "buy("),
+                arguments(OnClassAndMethod.class, AnnotationProblem.LOCK_ON_CLASS_AND_METHOD, "@StockLock"),
+                arguments(WaitWithoutUnit.class, AnnotationProblem.DURATION_WITHOUT_UNIT, "500ms"),
+                arguments(IdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "key = \"'order:' + #order\""),
+                arguments(NestedIdentityKey.class, LockProblem.POSSIBLE_IDENTITY_KEY, "#lines"),
+                arguments(ListKey.class, LockProblem.COLLECTION_KEY, "key = \"#phones\""),
+                arguments(ConcatenatedArrayKey.class, LockProblem.COLLECTION_KEY, "put the collection in keys"));
+    }
+
+    @ParameterizedTest
     @MethodSource("probableMistakes")
-    void probableMistakeOnlyWarnsInStrictMode(Class<?> bean, Problem problem, String detail) {
-        strict(bean).close();
+    void probableMistakeOnlyWarns(Class<?> bean, Problem problem, String detail) {
+        Application.start(bean).close();
 
         assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
     }
 
     @Test
     void selfInvocationNamesEveryCallerInOneWarning() {
-        strict(CallsItself.class).close();
+        lenient(CallsItself.class).close();
 
         assertThat(warnings())
                 .singleElement()
@@ -156,7 +157,7 @@ class IneffectiveLockTests {
 
     @Test
     void prototypeWarnsOnce() {
-        try (Application application = Application.start(PrototypeSeeding.class)) {
+        try (Application application = lenient(PrototypeSeeding.class)) {
             application.bean(PrototypeSeeding.class);
             application.bean(PrototypeSeeding.class);
         }
@@ -166,7 +167,7 @@ class IneffectiveLockTests {
 
     @Test
     void lazyBeanInCycleWarnsWhenItIsCreated() {
-        try (Application application = Application.start(Scheduling.class, LazyJobInCycle.class)) {
+        try (Application application = lenient(Scheduling.class, LazyJobInCycle.class)) {
             application.bean(LazyJobInCycle.class);
         }
 
@@ -175,7 +176,7 @@ class IneffectiveLockTests {
 
     @Test
     void identityOfArgumentWithAbstractTypeWarnsAtFirstCall() {
-        try (Application application = strict(AnyKey.class)) {
+        try (Application application = Application.start(AnyKey.class)) {
             application.bean(AnyKey.class).write("someone@cafe");
             assertThat(warnings()).isEmpty();
 
@@ -188,7 +189,7 @@ class IneffectiveLockTests {
 
     @Test
     void computedCollectionInKeyWarnsAtFirstCall() {
-        try (Application application = strict(ComputedKeys.class)) {
+        try (Application application = Application.start(ComputedKeys.class)) {
             ComputedKeys bean = application.bean(ComputedKeys.class);
             bean.composite("north", "sku-1");
             bean.hash(new byte[] {1, 2});
@@ -211,6 +212,7 @@ class IneffectiveLockTests {
     @ValueSource(
             classes = {
                 SameLock.class,
+                RegistersMock.class,
                 ThroughProxy.class,
                 Programmatic.class,
                 JobWithLazySelf.class,
@@ -222,7 +224,7 @@ class IneffectiveLockTests {
                 StableKeys.class
             })
     void correctCodeIsNotReported(Class<?> bean) {
-        strict(bean).close();
+        Application.start(bean).close();
 
         assertThat(warnings()).isEmpty();
     }
@@ -246,7 +248,7 @@ class IneffectiveLockTests {
         Class<?> type = withoutOrder.loadClass(OptionalConstructor.class.getName());
         Object instance = type.getConstructor().newInstance();
 
-        try (Application application = strict(Work.class)) {
+        try (Application application = Application.start(Work.class)) {
             assertThat(application.context.getBeanFactory().initializeBean(instance, "optional"))
                     .isSameAs(instance);
         }
@@ -254,7 +256,7 @@ class IneffectiveLockTests {
 
     @Test
     void callbacksThatUseTheProxyAreNotReported() {
-        try (Application application = strict(EventsInCycle.class)) {
+        try (Application application = Application.start(EventsInCycle.class)) {
             assertThat(application.locks.granted).hasSize(3);
         }
 
@@ -263,7 +265,7 @@ class IneffectiveLockTests {
 
     @Test
     void finalTemplateMethodIsNotReported() {
-        try (Application application = strict(FinalTemplate.class)) {
+        try (Application application = Application.start(FinalTemplate.class)) {
             application.bean(FinalTemplate.class).run();
 
             assertThat(application.locks.granted).hasSize(1);
@@ -272,8 +274,8 @@ class IneffectiveLockTests {
         assertThat(warnings()).isEmpty();
     }
 
-    private static Application strict(Class<?> bean) {
-        return Application.start(Map.of("distlock.strict", "true"), settings -> {}, bean);
+    private static Application lenient(Class<?>... beans) {
+        return Application.start(Map.of("distlock.strict", "false"), settings -> {}, beans);
     }
 
     private List<String> warnings() {
@@ -429,6 +431,13 @@ class IneffectiveLockTests {
         @Override
         public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
             beans.registerSingleton("work", new Work());
+        }
+    }
+
+    static class RegistersMock implements BeanFactoryPostProcessor {
+        @Override
+        public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+            beans.registerSingleton("work", mock(Work.class));
         }
     }
 

@@ -10,8 +10,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reports annotated methods whose Kotlin result may do its work after they return. They are not rejected by default, because the result
- * may already be complete, such as a sequence over a list. Stateless.
+ * Reports annotated methods whose Kotlin result may do its work after they return. Stateless.
  */
 public final class KotlinResults {
 
@@ -40,7 +39,7 @@ public final class KotlinResults {
     public static void check(String annotation, Method method, Class<?> targetClass, Problems problems) {
         ResolvableType returned = resultType(method, targetClass);
         if (isLazy(returned.toClass()) || Stream.of(returned.getGenerics()).anyMatch(type -> isLazy(type.toClass()))) {
-            problems.report(
+            problems.reportAtStartup(
                     AnnotationProblem.LAZY_RESULT,
                     annotation,
                     ClassUtils.getQualifiedMethodName(method),

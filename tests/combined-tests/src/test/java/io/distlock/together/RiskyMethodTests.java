@@ -26,8 +26,9 @@ class RiskyMethodTests {
 
     @Test
     void lazyKotlinResultsAreReported(CapturedOutput output) {
-        YamlApplication.with().withBean(KotlinService.class).run(context -> assertThat(context)
-                .hasNotFailed());
+        YamlApplication.with("diagnostics.warn: annotation.lazy-result")
+                .withBean(KotlinService.class)
+                .run(context -> assertThat(context).hasNotFailed());
 
         for (String type : List.of("Job", "Deferred", "Flow", "Sequence")) {
             assertThat(output.getAll())
@@ -40,11 +41,10 @@ class RiskyMethodTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"enabled: false", "txn.enabled: false"})
-    void eachStarterRejectsLazyKotlinResultsInStrictMode(String other) {
-        YamlApplication.with("strict: true", other)
-                .withBean(KotlinService.class)
-                .run(context ->
-                        assertThat(context).getFailure().hasStackTraceContaining(AnnotationProblem.LAZY_RESULT.tag()));
+    void eachStarterRejectsLazyKotlinResults(String other) {
+        YamlApplication.with(other).withBean(KotlinService.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(AnnotationProblem.LAZY_RESULT.tag()));
     }
 
     @Test
@@ -55,14 +55,14 @@ class RiskyMethodTests {
     }
 
     @Test
-    void catchOfTheWrongInDoubtExceptionIsReported(CapturedOutput output) {
+    void catchOfTheWrongInDoubtExceptionIsRejected() {
         YamlApplication.with().withBean(Orders.class).withBean(Checkout.class).run(context -> assertThat(context)
-                .hasNotFailed());
-
-        assertThat(output)
+                .getFailure()
+                .rootCause()
+                .message()
                 .containsOnlyOnce(TransactionProblem.WRONG_IN_DOUBT_EXCEPTION.tag())
                 .contains("Checkout.wrong")
-                .doesNotContain("Checkout.both", "Checkout.unrelated");
+                .doesNotContain("Checkout.both", "Checkout.unrelated"));
     }
 
     static class KotlinService {

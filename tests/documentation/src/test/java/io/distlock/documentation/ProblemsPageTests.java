@@ -1,5 +1,6 @@
 package io.distlock.documentation;
 
+import io.distlock.diagnostics.DefaultAction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.diagnostics.Problem;
@@ -40,6 +41,14 @@ class ProblemsPageTests {
                         ProblemsPage.explanationOf(problem).consequence().isEmpty()
                                 || ProblemsPage.remedyOf(problem).isEmpty())
                 .isEmpty();
+    }
+
+    @Test
+    void messageOfEachRejectedProblemHasARemedy() {
+        assertThat(PROBLEMS)
+                .extracting(Problem::definition)
+                .filteredOn(definition -> definition.defaultAction() == DefaultAction.REJECTED)
+                .allSatisfy(definition -> assertThat(definition.remedy()).as(definition.id()).isNotEmpty());
     }
 
     @Test

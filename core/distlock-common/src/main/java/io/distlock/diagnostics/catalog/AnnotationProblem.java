@@ -22,21 +22,21 @@ public enum AnnotationProblem implements Problem {
      */
     SELF_INVOCATION(
             "annotation.self-invocation",
-            WARN,
+            REJECTED,
             "%s has no effect when it is called from %s, because self-invocation bypasses the proxy.",
             "Move the method to another bean, or call it through a @Lazy reference to this bean."),
 
     /** A method has two annotations of one type. Only one applies, and the attributes of the other are lost. */
     ATTRIBUTES_IGNORED(
             "annotation.attributes-ignored",
-            WARN,
+            REJECTED,
             "%s %s with its %s.",
             "Keep one annotation, and set all attributes there."),
 
     /** A composed annotation declares an attribute without {@code @AliasFor}. Its value is ignored. */
     MISSING_ALIAS(
             "annotation.missing-alias",
-            WARN,
+            REJECTED,
             "%s ignores %s of @%s.",
             "Declare the attribute with @AliasFor(annotation = %s.class)."),
 
@@ -106,10 +106,10 @@ public enum AnnotationProblem implements Problem {
             "%s has no effect, because the proxy of %s cannot override a package-private method of another package.",
             "Make the method public or protected."),
 
-    /** The annotated object was added with {@code registerSingleton}, as tests do with mocks. It has no proxy, so the annotation has no effect. */
+    /** An annotated object that is not a Mockito mock was added with {@code registerSingleton}. It has no proxy, so the annotation has no effect. */
     REGISTERED_SINGLETON(
             "annotation.registered-singleton",
-            WARN,
+            REJECTED,
             "%s has no effect, because bean '%s' was registered as a finished object and has no proxy.",
             "Replace registerSingleton with registerBean or a @Bean method."),
 
@@ -125,24 +125,29 @@ public enum AnnotationProblem implements Problem {
             "%s has no effect, because bean '%s' was created before its proxy could be made.",
             "%s"),
 
-    /** A class has {@code @DistributedTransaction}, but no public method. The annotation has no effect. */
+    /** A class has {@code @DistributedTransaction} and methods that other classes can call, but no public one. The annotation has no effect. */
     NO_PUBLIC_METHOD(
             "annotation.no-public-method",
-            WARN,
+            REJECTED,
             "%s has no effect, because it applies only to public methods, and the class has none.",
             "Make the methods public, or annotate them."),
 
-    /** A {@code @Try} method is in a class without {@code @TccParticipant}. It runs as a plain method, and is neither confirmed nor cancelled. */
+    /**
+     * A {@code @Try} method is in a class without {@code @TccParticipant}. It runs as a plain method, and is neither confirmed nor cancelled.
+     *
+     * <p>A class that inherits the annotation from an interface passes if it has a field of that interface to delegate to, or is the fallback of
+     * an OpenFeign client.
+     */
     TRY_WITHOUT_PARTICIPANT(
             "annotation.try-without-participant",
-            WARN,
+            REJECTED,
             "%s has no effect, because %s is not a participant.",
             "Add @TccParticipant directly to the class."),
 
     /** {@code @Try} is inherited from a generic method. The implementation runs as a plain method, and is neither confirmed nor cancelled. */
     TRY_ON_GENERIC_METHOD(
             "annotation.try-on-generic-method",
-            WARN,
+            REJECTED,
             "%s has no effect, because it is inherited from a generic method.",
             "Repeat the annotation on the implementation."),
 

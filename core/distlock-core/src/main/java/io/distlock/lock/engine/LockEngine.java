@@ -280,6 +280,7 @@ public final class LockEngine implements LockManager, AutoCloseable {
     }
 
     private Waiter.Place admit(Waiter waiter) {
+        problems.startup().failIfAny();
         if (waiting.incrementAndGet() > services.options().waitersMax()) {
             waiting.decrementAndGet();
             throw waiter.withKeys(new WaitRefusedException(

@@ -76,7 +76,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
             if (hasServers()) {
-                problems.report(LockProblem.UNUSED_CONNECT_STRING, bean.get());
+                problems.reportAtStartup(LockProblem.UNUSED_CONNECT_STRING, bean.get());
             }
             return new Created(ZooKeeperLockStore.create(clients.get(bean.get()), options()), () -> {});
         }
@@ -93,7 +93,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         if (credentials != null && properties.auth().isSet()) {
             client.login(properties.auth().scheme(), credentials);
         } else if (properties.acl() == null) {
-            problems.report(LockProblem.OPEN_ZOOKEEPER, details.getConnectString());
+            problems.reportAtStartup(LockProblem.OPEN_ZOOKEEPER, details.getConnectString());
         }
         if (properties.effectiveAcl() == ZooKeeperLockProperties.Acl.CREATOR_ALL) {
             client.ownNodes();

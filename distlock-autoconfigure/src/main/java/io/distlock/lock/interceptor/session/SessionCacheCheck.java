@@ -19,8 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns once per lock name about a method that updates data which its session cached before the lock was acquired. Strict mode does not
- * reject the call, because the lock may not be meant to protect that data. Thread-safe.
+ * Warns once per lock name about a method that updates data which its session cached before the lock was acquired. Thread-safe.
  */
 public final class SessionCacheCheck implements WorkObserver {
 

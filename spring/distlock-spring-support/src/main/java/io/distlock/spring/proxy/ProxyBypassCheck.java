@@ -1,12 +1,14 @@
 package io.distlock.spring.proxy;
 
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.StartupRejections;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.ConfigurationException;
 import io.distlock.spring.LaterBeans;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -43,17 +45,22 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
     private final ProxiedAnnotation annotation;
     private final ConfigurableListableBeanFactory beans;
     private final Findings findings;
+    private final StartupRejections rejections;
     private final Set<Bean> checkedBeans = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> checkedTypes = ConcurrentHashMap.newKeySet();
-    private final Queue<Runnable> afterStartup = new ConcurrentLinkedQueue<>();
+    private final Queue<Created> afterStartup = new ConcurrentLinkedQueue<>();
     private volatile boolean started;
 
     private record Bean(String name, Class<?> type) {}
+
+    private record Created(Bean bean, Object instance) {}
 
     public ProxyBypassCheck(ProxiedAnnotation annotation, ConfigurableListableBeanFactory beans, Problems problems) {
         this.annotation = annotation;
         this.beans = beans;
         this.findings = new Findings(annotation.type(), problems);
+        this.rejections = problems.startup();
+        rejections.beforeFailure(this::checkRemainingTypes);
     }
 
     /** After the proxies are created. */
@@ -62,13 +69,17 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         return LOWEST_PRECEDENCE;
     }
 
-    /** Checks the callbacks now, so that strict mode rejects an init method before it runs. */
+    /** Checks the callbacks now. If one is rejected, startup fails at once, because Spring would otherwise call it. */
     @Override
     public Object postProcessBeforeInitialization(Object instance, String name) {
         if (annotation.isCandidate(instance.getClass()) && !AopUtils.isAopProxy(instance)) {
             Bean bean = new Bean(name, ClassUtils.getUserClass(instance));
             if (!checkedBeans.contains(bean)) {
-                inspect(bean.type(), () -> checkCallbacks(bean.type(), callbacksOf(bean)));
+                int known = rejections.collected().size();
+                inspect(bean.type(), () -> checkBeforeInitialization(bean));
+                if (rejections.collected().size() > known) {
+                    rejections.failIfAny();
+                }
             }
         }
         return instance;
@@ -83,7 +94,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         if (annotation.isCandidate(type)) {
             Bean bean = new Bean(name, ClassUtils.getUserClass(type));
             if (!started) {
-                afterStartup.add(() -> check(bean, instance));
+                afterStartup.add(new Created(bean, instance));
             } else {
                 check(bean, instance);
             }
@@ -95,11 +106,24 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
     @Override
     public void afterSingletonsInstantiated() {
         started = true;
-        for (Runnable check = afterStartup.poll(); check != null; check = afterStartup.poll()) {
-            check.run();
+        for (Created next = afterStartup.poll(); next != null; next = afterStartup.poll()) {
+            check(next.bean(), next.instance());
         }
-        for (Class<?> type : LaterBeans.types(beans)) {
-            if (annotation.isCandidate(type)) {
+        checkRemainingTypes();
+        for (String name : beans.getSingletonNames()) {
+            Object singleton = beans.containsBeanDefinition(name) ? null : beans.getSingleton(name);
+            if (singleton != null && annotation.isCandidate(singleton.getClass()) && !AopUtils.isAopProxy(singleton)) {
+                inspect(singleton.getClass(), () -> checkRegisteredSingleton(name, singleton));
+            }
+        }
+    }
+
+    /** Checks what the class alone shows, for beans that are created later, or that a failing startup has not reached. */
+    private void checkRemainingTypes() {
+        Set<Class<?>> types = new LinkedHashSet<>(LaterBeans.types(beans));
+        afterStartup.forEach(created -> types.add(created.bean().type()));
+        for (Class<?> type : types) {
+            if (!checkedTypes.contains(type) && annotation.isCandidate(type)) {
                 inspect(type, () -> {
                     List<Callbacks.Callback> callbacks = Callbacks.of(type);
                     checkCallbacks(type, callbacks);
@@ -107,11 +131,14 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
                 });
             }
         }
-        for (String name : beans.getSingletonNames()) {
-            Object singleton = beans.containsBeanDefinition(name) ? null : beans.getSingleton(name);
-            if (singleton != null && annotation.isCandidate(singleton.getClass()) && !AopUtils.isAopProxy(singleton)) {
-                inspect(singleton.getClass(), () -> checkRegisteredSingleton(name, singleton.getClass()));
-            }
+    }
+
+    private void checkBeforeInitialization(Bean bean) {
+        List<Callbacks.Callback> callbacks = callbacksOf(bean);
+        checkCallbacks(bean.type(), callbacks);
+        Set<Method> methods = callbacks.stream().map(Callbacks.Callback::method).collect(Collectors.toSet());
+        if (!methods.isEmpty() && new SelfInvocationCheck(annotation, bean.type(), methods).occursInCallback()) {
+            checkType(bean.type(), callbacks);
         }
     }
 
@@ -221,10 +248,12 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         }
     }
 
-    /** Only warns, because tests register mocks in this way. */
-    private void checkRegisteredSingleton(String name, Class<?> type) {
-        for (Method method : annotatedMethods(type)) {
-            findings.report(AnnotationProblem.REGISTERED_SINGLETON, method, name);
+    /** Tests register mocks in this way. */
+    private void checkRegisteredSingleton(String name, Object singleton) {
+        if (!MockitoMocks.isMock(singleton)) {
+            for (Method method : annotatedMethods(singleton.getClass())) {
+                findings.report(AnnotationProblem.REGISTERED_SINGLETON, method, name);
+            }
         }
     }
 

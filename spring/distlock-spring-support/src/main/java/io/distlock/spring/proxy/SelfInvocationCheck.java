@@ -5,6 +5,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Reports annotated methods that a bean calls on {@code this}. It only warns, because a caller in another class may already hold the lock
- * or transaction. Confined to one thread.
+ * Reports annotated methods that a bean calls on {@code this}. Confined to one thread.
  */
 final class SelfInvocationCheck {
 
@@ -36,8 +36,19 @@ final class SelfInvocationCheck {
     }
 
     void reportTo(Findings findings) {
+        lostFrom(entryPoints())
+                .forEach((method, names) ->
+                        findings.report(AnnotationProblem.SELF_INVOCATION, method, String.join(", ", names)));
+    }
+
+    boolean occursInCallback() {
+        return !lostFrom(callbacks).isEmpty();
+    }
+
+    /** Returns the callers of each method that loses its annotation. */
+    private Map<Method, Set<String>> lostFrom(Collection<? extends Executable> entries) {
         Map<Method, Set<String>> callers = new TreeMap<>(Comparator.comparing(Method::toString));
-        for (Executable entry : entryPoints()) {
+        for (Executable entry : entries) {
             Method caller = entry instanceof Method method ? method : null;
             SelfCalls.Result result = calls.from(entry, method -> isLost(method, caller));
             for (SelfCalls.Target target : result.targets()) {
@@ -47,8 +58,7 @@ final class SelfInvocationCheck {
                 }
             }
         }
-        callers.forEach((method, names) ->
-                findings.report(AnnotationProblem.SELF_INVOCATION, method, String.join(", ", names)));
+        return callers;
     }
 
     private List<Executable> entryPoints() {

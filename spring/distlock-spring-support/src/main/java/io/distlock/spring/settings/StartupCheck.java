@@ -73,7 +73,7 @@ final class StartupCheck implements BeanFactoryPostProcessor, PriorityOrdered, S
     /** Spring Boot analyzes only one failure, so this report precedes that of the other failure instead of replacing it. */
     @Override
     public void destroy() {
-        if (rejections.collected().size() > thrown) {
+        if (rejections.finish().size() > thrown) {
             ConfigurationException all = combine(rejections.collected());
             new LoggingFailureAnalysisReporter().report(new FailureAnalysis(all.getMessage(), all.action(), all));
         }

@@ -43,30 +43,31 @@ class ApplicationProblemsTests {
             delimiter = '|',
             textBlock =
                     """
-            joined.unknown-pool      | strict=true txn.services=a                                        | WARN
-            config.unknown-property  | txn.services=a                                                    | WARN
-            config.unknown-property  | strict=true                                                       | REJECT
-            joined.unknown-route     | txn.services=                                                     | WARN
-            joined.unknown-route     | strict=true                                                       | REJECT
-            joined.unknown-route     | txn.services[0]=a                                                 | REJECT
+            cache.put-stays          | strict=true txn.services=a                                        | WARN
+            joined.unknown-route     | txn.services=                                                     | REJECT
+            joined.unknown-route     | strict=                                                           | REJECT
+            joined.unknown-route     | txn.services=a                                                    | REJECT
             joined.unknown-route     | txn.services=a strict=false                                       | WARN
-            calls.dependent          | strict=true                                                       | WARN
-            calls.dependent          | txn.services=a                                                    | REJECT
-            calls.dependent          | txn.services=a strict=false                                       | WARN
-            joined.unknown-pool      | diagnostics.reject=* strict=false                                 | REJECT
-            joined.unknown-pool      | diagnostics.reject=* diagnostics.ignore=joined.*                  | IGNORE
-            joined.unknown-pool      | diagnostics.ignore=joined.* diagnostics.warn=joined.unknown-pool  | WARN
-            joined.unknown-pool      | diagnostics.ignore=* diagnostics.reject=*                         | REJECT
+            calls.dependent          | txn.services=                                                     | REJECT
+            calls.dependent          | strict=false                                                      | WARN
+            txn.lost-write           | strict=false                                                      | WARN
+            calls.missing-write      | strict=false                                                      | REJECT
+            calls.missing-write      | diagnostics.warn=calls.missing-write                              | WARN
+            cache.put-stays          | diagnostics.reject=* strict=false                                 | REJECT
+            cache.put-stays          | diagnostics.reject=* diagnostics.ignore=cache.*                   | IGNORE
+            cache.put-stays          | diagnostics.ignore=cache.* diagnostics.warn=cache.put-stays       | WARN
+            cache.put-stays          | diagnostics.ignore=* diagnostics.reject=*                         | REJECT
             joined.unknown-pool      | diagnostics.ignore=lock.*,[distlock:Joined.Unknown-Pool]          | IGNORE
-            joined.unknown-route     | strict=true diagnostics.warn=*                                    | WARN
-            joined.shared-rollback   | diagnostics.ignore=*                                              | REJECT
-            calls.undone-work        | diagnostics.reject=*                                              | WARN
-            calls.undone-work        | diagnostics.ignore=calls.undone-work                              | IGNORE
-            calls.undone-work        | diagnostics.reject=calls.* diagnostics.ignore=*                   | WARN
-            calls.undone-work        | strict=true txn.services=a                                        | WARN
-            calls.undone-work        | diagnostics.reject=calls.undone-work diagnostics.ignore=*         | REJECT
-            txn.committed-despite-exception | diagnostics.reject=*,txn.* strict=true                     | WARN
-            txn.committed-despite-exception | diagnostics.reject=txn.committed-despite-exception         | REJECT
+            joined.unknown-route     | diagnostics.warn=*                                                | WARN
+            joined.shared-rollback   | diagnostics.ignore=* strict=false                                 | REJECT
+            calls.undone-work        | strict=true                                                       | WARN
+            calls.undone-work        | diagnostics.reject=*                                              | REJECT
+            txn.committed-despite-exception | strict=true                                                | WARN
+            txn.committed-despite-exception | diagnostics.reject=txn.*                                   | REJECT
+            tcc.joined-writes        | diagnostics.reject=*,tcc.joined-writes                            | WARN
+            calls.handler-on-other-thread | diagnostics.reject=*                                         | WARN
+            joined.unknown-pool      | diagnostics.reject=*                                              | WARN
+            joined.raw-pool          | diagnostics.reject=*                                              | WARN
             """)
     void actionFollowsTheMostSpecificSetting(String id, String properties, Action expected) {
         assertThat(problems(properties.split(" ", -1)).actionOf(problem(id))).isEqualTo(expected);
@@ -82,7 +83,8 @@ class ApplicationProblemsTests {
 
         assertThat(output.getOut().lines().filter(line -> line.contains("WARN")))
                 .hasSize(2)
-                .allMatch(line -> line.contains("JoinedWarnings") && line.endsWith("[distlock:joined.unknown-pool]"))
+                .allMatch(line -> line.contains("io.distlock.problems.joined.unknown-pool")
+                        && line.endsWith("[distlock:joined.unknown-pool]"))
                 .anyMatch(line -> line.contains("'100%s {}'"));
     }
 
@@ -116,15 +118,36 @@ class ApplicationProblemsTests {
     }
 
     @Test
-    void rejectionCarriesItsProblemAndNamesItsSetting() {
+    void rejectionCarriesItsProblemAndNamesTheLineThatAcceptsIt() {
+        Problem foreign = problem("joined.foreign-connection");
+
         assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> problems("diagnostics.reject=joined.*").report(UNKNOWN_POOL, "place"))
+                .isThrownBy(() -> problems("diagnostics.warn=lock.*").report(foreign, "place", "manager"))
                 .withMessageEndingWith(
-                        "(Rejected because distlock.diagnostics.reject contains joined.*.) " + UNKNOWN_POOL.tag())
+                        "(To accept this problem, set distlock.diagnostics.warn=lock.*,joined.foreign-connection.) "
+                                + foreign.tag())
                 .satisfies(rejection -> {
-                    assertThat(Rejection.problemOf(rejection)).contains(UNKNOWN_POOL);
-                    assertThat(rejection.action()).startsWith("Declare the pool as a bean");
+                    assertThat(Rejection.problemOf(rejection)).contains(foreign);
+                    assertThat(rejection.action()).startsWith("Declare the connection pool as a DataSource bean");
                 });
+    }
+
+    @Test
+    void problemThatIsListedByItsIdMustLeaveThatList() {
+        Problem foreign = problem("joined.foreign-connection");
+
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> problems("diagnostics.reject=" + foreign.id()).report(foreign, "place", "manager"))
+                .withMessageContaining("remove it from distlock.diagnostics.reject and set");
+    }
+
+    @Test
+    void startupWarnsOnlyWhileStrictIsFalse(CapturedOutput output) {
+        runner.run(context -> assertThat(output).doesNotContain(ConfigProblem.NOT_STRICT.tag()));
+        runner.withPropertyValues("distlock.strict=false", "distlock.diagnostics.reject=*")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).containsOnlyOnce(ConfigProblem.NOT_STRICT.tag());
     }
 
     @Test
@@ -149,7 +172,7 @@ class ApplicationProblemsTests {
 
     @Test
     void unknownIdWarnsAndSuggestsTheNearest(CapturedOutput output) {
-        runner.withPropertyValues("distlock.strict=true", "distlock.diagnostics.ignore=joined.unknwon-pool, lock.*")
+        runner.withPropertyValues("distlock.diagnostics.ignore=joined.unknwon-pool, lock.*")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output)

@@ -12,6 +12,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 public final class DistributedTransactionDisabledAutoConfiguration {
 
     DistributedTransactionDisabledAutoConfiguration(BeanFactory beans) {
-        ApplicationProblems.of(beans).report(TransactionProblem.DISABLED);
+        ApplicationProblems.of(beans).reportAtStartup(TransactionProblem.DISABLED);
     }
 }

@@ -137,6 +137,7 @@ public final class RunningEngine {
 
     /** Begins a transaction, as {@link TransactionEngine#begin} does, if no customizer refuses. */
     public Transaction begin(TransactionOptions options) {
+        problems.startup().failIfAny();
         Supplier<Transaction> begin = () -> {
             Transaction begun = engine.begin(options);
             TransactionProblems.of(begun).reportTo(problems);

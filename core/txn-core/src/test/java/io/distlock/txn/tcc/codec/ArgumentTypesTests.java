@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.distlock.diagnostics.ActionPolicy;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TccProblem;
 import io.distlock.simulation.Seeds;
@@ -342,7 +343,12 @@ class ArgumentTypesTests {
                 "p",
                 List.of(ArgumentCodec.types().constructType(type)),
                 1000,
-                new ArgumentWarnings("p", Problems.withDefaults()));
+                new ArgumentWarnings(
+                        "p",
+                        new Problems(
+                                () -> new ActionPolicy(Map.of(), false),
+                                (message, remedy) -> new IllegalArgumentException(message),
+                                System::nanoTime)));
     }
 
     private void refuse(Object argument, String where) {

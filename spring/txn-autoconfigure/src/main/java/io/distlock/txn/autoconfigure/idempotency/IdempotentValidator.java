@@ -83,7 +83,7 @@ final class IdempotentValidator implements BeanPostProcessor, SmartInitializingS
     private void requireOwnName(String name, String method, Map<String, String> owners) {
         String other = owners.putIfAbsent(name, method);
         if (other != null) {
-            problems.report(IdempotencyProblem.SAME_NAME, other, method, name);
+            problems.reportAtStartup(IdempotencyProblem.SAME_NAME, other, method, name);
         }
     }
 

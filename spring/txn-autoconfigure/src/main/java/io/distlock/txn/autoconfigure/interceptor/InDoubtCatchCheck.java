@@ -49,7 +49,7 @@ final class InDoubtCatchCheck extends ClassVisitor {
             return;
         }
         for (String method : affectedMethods(type)) {
-            problems.report(
+            problems.reportAtStartup(
                     TransactionProblem.WRONG_IN_DOUBT_EXCEPTION,
                     type.getName(),
                     method,

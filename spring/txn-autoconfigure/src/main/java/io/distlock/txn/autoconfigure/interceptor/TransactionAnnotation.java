@@ -10,10 +10,13 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.tcc.TccAnnotations;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Determines when a {@link DistributedTransaction} has no effect. Stateless. */
 final class TransactionAnnotation implements ProxiedAnnotation {
@@ -68,9 +71,16 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         methods.forEach(composed::checkAttributes);
         composed.checkAttributes(beanType);
         composed.checkConstructors(beanType);
-        if (methods.isEmpty() && AnnotatedElementUtils.hasAnnotation(beanType, DistributedTransaction.class)) {
+        if (methods.isEmpty()
+                && AnnotatedElementUtils.hasAnnotation(beanType, DistributedTransaction.class)
+                && hasCallableMethod(beanType)) {
             findings.report(AnnotationProblem.NO_PUBLIC_METHOD, beanType);
         }
+    }
+
+    private static boolean hasCallableMethod(Class<?> type) {
+        return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+                .anyMatch(method -> (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0);
     }
 
     private static Optional<Propagation> propagationOf(Method method, Class<?> type) {

@@ -79,7 +79,7 @@ final class LogDataSources implements AutoCloseable {
         String name = requireName();
         DataSourceKind kind = DataSourceKind.of(name, beans);
         if (kind.isVariable()) {
-            problems.report(DatabaseProblem.VARIABLE_LOG, name, kind.description());
+            problems.reportAtStartup(DatabaseProblem.VARIABLE_LOG, name, kind.description());
         }
         if (migrate) {
             DatabaseInitializers.run(beans);
@@ -108,7 +108,7 @@ final class LogDataSources implements AutoCloseable {
     Optional<ReservedPool> reserve(DataSource dataSource, JdbcDecisionLogOptions options) {
         Optional<ReservedPool> reserved = copy(dataSource, options);
         if (reserved.isEmpty() && separate.isEmpty()) {
-            problems.report(DatabaseProblem.SHARED_LOG_POOL);
+            problems.reportAtStartup(DatabaseProblem.SHARED_LOG_POOL);
         }
         return reserved;
     }

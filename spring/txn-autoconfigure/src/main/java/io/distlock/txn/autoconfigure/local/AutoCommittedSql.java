@@ -13,7 +13,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Warns about SQL that ran in a distributed transaction but outside any local one, where neither JTA nor joined connections cover it. The
  * evidence is the synchronization that Spring registers for such a connection, also for MyBatis. It does not distinguish reads from writes,
- * so strict mode rejects nothing. Confined to the thread of the transaction.
+ * so it only warns. Confined to the thread of the transaction.
  */
 final class AutoCommittedSql implements ConnectionWork {
 

@@ -31,7 +31,7 @@ public final class KafkaManagerCheck implements SmartInitializingSingleton {
         if (only != null
                 && ClassUtils.getUserClass(only).getName().equals(KAFKA_MANAGER)
                 && beans.getBeanNamesForType(DataSource.class, true, false).length > 0) {
-            problems.report(LocalProblem.ONLY_KAFKA_MANAGER, managers[0]);
+            problems.reportAtStartup(LocalProblem.ONLY_KAFKA_MANAGER, managers[0]);
         }
     }
 }

@@ -150,12 +150,14 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (isInWritingLocal) {
             boolean isIntended = mode.canNestInLocalTransaction()
                     && definition.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
-            problems.report(
-                    isIntended
-                            ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
-                            : TransactionProblem.INSIDE_LOCAL_TRANSACTION,
-                    options.name(),
-                    remedyInsideLocal(isIntended));
+            TransactionProblem problem = isIntended
+                    ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
+                    : TransactionProblem.INSIDE_LOCAL_TRANSACTION;
+            if (TestTransactions.isActive()) {
+                problems.warn(problem, options.name(), remedyInsideLocal(isIntended));
+            } else {
+                problems.report(problem, options.name(), remedyInsideLocal(isIntended));
+            }
         }
         try {
             return ThreadTransaction.begin(engines.engine(log), options);

@@ -31,7 +31,7 @@ final class RetryAnnotations {
         return has(type, method, SPRING) || hasOther(type, method);
     }
 
-    /** Only warns, also in strict mode: a method that fails before its first write is correct. */
+    /** Only warns: a method that fails before its first write is correct. */
     static void check(Class<?> type, Fence fence, Problems problems) {
         if (fence != Fence.LOCAL_TX) {
             return;
@@ -56,7 +56,7 @@ final class RetryAnnotations {
     }
 
     private static void warn(Problems problems, Class<?> type, Method method, String remedy) {
-        problems.report(TccProblem.RETRY_IN_ONE_TRANSACTION, type.getName(), method.getName(), remedy);
+        problems.reportAtStartup(TccProblem.RETRY_IN_ONE_TRANSACTION, type.getName(), method.getName(), remedy);
     }
 
     static boolean isPhaseTwo(Method method) {

@@ -31,7 +31,7 @@ final class StepPropagationCheck {
                 Optional.ofNullable(attributes.getTransactionAttribute(method, type))
                         .filter(attribute -> !attribute.isReadOnly())
                         .map(attribute -> SUSPENDING.get(attribute.getPropagationBehavior()))
-                        .ifPresent(propagation -> problems.report(
+                        .ifPresent(propagation -> problems.reportAtStartup(
                                 TccProblem.SEPARATE_TRANSACTION, type.getName(), method.getName(), propagation));
             }
         }

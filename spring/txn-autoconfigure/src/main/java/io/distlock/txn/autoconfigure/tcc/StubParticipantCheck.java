@@ -20,7 +20,7 @@ final class StubParticipantCheck {
             Stream.of(type.getInterfaces())
                     .filter(TccAnnotations::isParticipant)
                     .findFirst()
-                    .ifPresent(api -> problems.report(TccProblem.STUB_PARTICIPANT, bean, api.getName()));
+                    .ifPresent(api -> problems.reportAtStartup(TccProblem.STUB_PARTICIPANT, bean, api.getName()));
         }
     }
 

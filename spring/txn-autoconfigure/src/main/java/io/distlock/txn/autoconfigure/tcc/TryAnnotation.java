@@ -11,16 +11,23 @@ import io.distlock.txn.tcc.Try;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** Determines when a {@link Try} opens no branch. Thread-safe. */
 final class TryAnnotation implements ProxiedAnnotation {
 
     private static final List<Class<? extends Annotation>> PHASES = List.of(Try.class, Confirm.class, Cancel.class);
+
+    private static final String FEIGN_CLIENT = "org.springframework.cloud.openfeign.FeignClient";
 
     private final AnnotatedClasses candidates = new AnnotatedClasses(Try.class);
 
@@ -49,10 +56,30 @@ final class TryAnnotation implements ProxiedAnnotation {
         MethodFilter annotated = method -> AnnotatedElementUtils.hasAnnotation(method, Try.class);
         for (Method method : MethodIntrospector.selectMethods(beanType, annotated)) {
             if (!TccAnnotations.isParticipant(beanType)) {
-                findings.report(AnnotationProblem.TRY_WITHOUT_PARTICIPANT, method, beanType.getName());
+                if (!standsInForParticipant(beanType, method)) {
+                    findings.report(AnnotationProblem.TRY_WITHOUT_PARTICIPANT, method, beanType.getName());
+                }
             } else if (!TccAnnotations.isTry(beanType, method)) {
                 findings.report(AnnotationProblem.TRY_ON_GENERIC_METHOD, method);
             }
         }
+    }
+
+    /** A controller that delegates to a participant, or the fallback of its client, shares its interface but does no try itself. */
+    private static boolean standsInForParticipant(Class<?> type, Method method) {
+        MergedAnnotation<Try> found =
+                MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(Try.class);
+        if (!(found.getSource() instanceof Method declared)
+                || !declared.getDeclaringClass().isInterface()
+                || declared.isDefault()) {
+            return false;
+        }
+        List<Class<?>> fieldTypes = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, field -> fieldTypes.add(field.getType()));
+        return fieldTypes.stream()
+                        .anyMatch(field ->
+                                field != type && declared.getDeclaringClass().isAssignableFrom(field))
+                || MergedAnnotations.from(type, SearchStrategy.TYPE_HIERARCHY).stream(FEIGN_CLIENT)
+                        .anyMatch(client -> client.getClass("fallback") == type);
     }
 }

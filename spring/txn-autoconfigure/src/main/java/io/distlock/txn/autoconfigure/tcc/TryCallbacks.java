@@ -31,7 +31,7 @@ final class TryCallbacks {
         this.problems = problems;
     }
 
-    /** Call after the try has returned and before its local transaction commits, so that strict mode rolls it back. */
+    /** Call after the try has returned and before its local transaction commits, so that a rejection rolls it back. */
     void check(Class<?> type, Method method) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             return;

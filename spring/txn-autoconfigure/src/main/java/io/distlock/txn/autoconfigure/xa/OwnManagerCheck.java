@@ -30,12 +30,12 @@ final class OwnManagerCheck implements SmartInitializingSingleton {
                 .map(Map.Entry::getKey)
                 .toList();
         for (String name : onXa) {
-            problems.report(JtaProblem.LOCAL_MANAGER, name);
+            problems.reportAtStartup(JtaProblem.LOCAL_MANAGER, name);
         }
         if (onXa.isEmpty()
                 && !managers.isEmpty()
                 && managers.values().stream().noneMatch(JtaTransactionManager.class::isInstance)) {
-            problems.report(JtaProblem.MANAGER_REPLACED, String.join("', '", managers.keySet()));
+            problems.reportAtStartup(JtaProblem.MANAGER_REPLACED, String.join("', '", managers.keySet()));
         }
     }
 

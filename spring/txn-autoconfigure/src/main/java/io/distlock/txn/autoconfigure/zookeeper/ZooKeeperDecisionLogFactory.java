@@ -68,7 +68,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
             if (!properties.servers().isEmpty()) {
-                problems.report(DatabaseProblem.UNUSED_CONNECT_STRING, bean.get());
+                problems.reportAtStartup(DatabaseProblem.UNUSED_CONNECT_STRING, bean.get());
             }
             ZooKeeperDecisionLog log = ZooKeeperDecisionLog.create(clients.get(bean.get()), options(process), timer);
             return new Created(log, log::close, "CuratorFramework '%s'".formatted(bean.get()));
@@ -94,7 +94,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         if (credentials != null && properties.auth().isSet()) {
             client.login(properties.auth().scheme(), credentials).ownNodes();
         } else {
-            problems.report(DatabaseProblem.OPEN_ZOOKEEPER, details.getConnectString());
+            problems.reportAtStartup(DatabaseProblem.OPEN_ZOOKEEPER, details.getConnectString());
         }
         SslBundle sslBundle = details.getSslBundle();
         if (sslBundle != null) {

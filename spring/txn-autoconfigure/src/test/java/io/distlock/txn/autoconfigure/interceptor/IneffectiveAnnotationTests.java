@@ -65,14 +65,14 @@ class IneffectiveAnnotationTests {
                     DistributedTransactionAutoConfiguration.class, DistributedTransactionAdviceAutoConfiguration.class))
             .withAllowCircularReferences(true)
             .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
-    private final ApplicationContextRunner strict = runner.withPropertyValues("distlock.strict=true");
+    private final ApplicationContextRunner lenient = runner.withPropertyValues("distlock.strict=false");
     private final AutoConfigurations tcc = AutoConfigurations.of(
             AopAutoConfiguration.class,
             DataSourceAutoConfiguration.class,
             DataSourceTransactionManagerAutoConfiguration.class,
             DistributedTransactionTccAutoConfiguration.class);
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.spring");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems.annotation");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
@@ -90,22 +90,25 @@ class IneffectiveAnnotationTests {
         return Stream.of(
                 arguments(Seeding.class, AnnotationProblem.ON_CALLBACK, "a @PostConstruct method"),
                 arguments(NeedsBeanEarly.class, AnnotationProblem.EARLY_BEAN, "Orders.order()"),
-                arguments(Infrastructure.class, AnnotationProblem.NO_PROXY, "Infrastructure"));
+                arguments(Infrastructure.class, AnnotationProblem.NO_PROXY, "Infrastructure"),
+                arguments(WholeClassJob.class, AnnotationProblem.SELF_INVOCATION, "called from tick()"),
+                arguments(NoPublicMethod.class, AnnotationProblem.NO_PUBLIC_METHOD, "NoPublicMethod"),
+                arguments(LostTimeout.class, AnnotationProblem.ATTRIBUTES_IGNORED, "@Patient"));
     }
 
     @ParameterizedTest
     @MethodSource("certainMistakes")
-    void certainMistakeWarnsAndFailsInStrictMode(Class<?> bean, Problem problem, String detail) {
-        runner.withUserConfiguration(bean).run(context -> assertThat(context).hasNotFailed());
+    void mistakeFailsStartupAndOtherwiseWarns(Class<?> bean, Problem problem, String detail) {
+        lenient.withUserConfiguration(bean).run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings()).singleElement().asString().contains(problem.tag(), detail);
-        strict.withUserConfiguration(bean)
+        runner.withUserConfiguration(bean)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(problem.tag()));
     }
 
     @Test
     void listenersInCycleAreReported() {
-        runner.withUserConfiguration(Brokers.class, ListenersInCycle.class)
+        lenient.withUserConfiguration(Brokers.class, ListenersInCycle.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings())
@@ -121,8 +124,8 @@ class IneffectiveAnnotationTests {
     }
 
     @Test
-    void probableMistakesOnlyWarnInStrictMode() {
-        strict.withUserConfiguration(CallsItself.class, WholeClassJob.class, NoPublicMethod.class, LostTimeout.class)
+    void eachMistakeNamesItsPlace() {
+        lenient.withUserConfiguration(CallsItself.class, WholeClassJob.class, NoPublicMethod.class, LostTimeout.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings())
@@ -138,8 +141,8 @@ class IneffectiveAnnotationTests {
 
     @Test
     void correctCodeIsNotReported() {
-        strict.withConfiguration(tcc)
-                .withUserConfiguration(Correct.class, WholeClass.class, Stock.class)
+        runner.withConfiguration(tcc)
+                .withUserConfiguration(Correct.class, WholeClass.class, Stock.class, WithoutMethods.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings()).isEmpty();
@@ -147,7 +150,16 @@ class IneffectiveAnnotationTests {
 
     @Test
     void tryWithoutBranchIsReported() {
-        strict.withConfiguration(tcc)
+        runner.withConfiguration(tcc)
+                .withUserConfiguration(OrderingStock.class, NoParticipant.class, GenericTry.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(
+                                AnnotationProblem.SELF_INVOCATION.tag(),
+                                AnnotationProblem.TRY_WITHOUT_PARTICIPANT.tag(),
+                                AnnotationProblem.TRY_ON_GENERIC_METHOD.tag()));
+        lenient.withConfiguration(tcc)
                 .withUserConfiguration(OrderingStock.class, NoParticipant.class, GenericTry.class)
                 .run(context -> assertThat(context).hasNotFailed());
 
@@ -161,8 +173,26 @@ class IneffectiveAnnotationTests {
     }
 
     @Test
-    void confirmBehindJdkProxyIsReported() {
+    void implementationOfAnInterfaceWithTryMustBeAParticipant() {
         runner.withConfiguration(tcc)
+                .withUserConfiguration(ForgottenParticipant.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(AnnotationProblem.TRY_WITHOUT_PARTICIPANT.tag()));
+    }
+
+    @Test
+    void controllerThatDelegatesToAParticipantPasses() {
+        runner.withConfiguration(tcc)
+                .withUserConfiguration(ReservingStock.class, StockController.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    void confirmBehindJdkProxyIsReported() {
+        lenient.withConfiguration(tcc)
                 .withPropertyValues("spring.aop.proxy-target-class=false")
                 .withUserConfiguration(InterfaceStock.class)
                 .run(context -> assertThat(context).hasNotFailed());
@@ -401,6 +431,38 @@ class IneffectiveAnnotationTests {
         @Override
         public void release(int pieces) {}
     }
+
+    interface Reservations {
+        @Try
+        void reserve(int pieces);
+    }
+
+    static class ForgottenParticipant implements Reservations {
+        @Override
+        public void reserve(int pieces) {}
+    }
+
+    @TccParticipant("reserving")
+    static class ReservingStock extends ForgottenParticipant {
+        @Confirm
+        public void ship(int pieces) {}
+
+        @Cancel
+        public void release(int pieces) {}
+    }
+
+    static class StockController implements Reservations {
+        @Autowired
+        ReservingStock stock;
+
+        @Override
+        public void reserve(int pieces) {
+            stock.reserve(pieces);
+        }
+    }
+
+    @DistributedTransaction
+    static class WithoutMethods {}
 
     static class NoParticipant {
         @Try
