@@ -23,7 +23,6 @@ management:
   endpoint.transactions.access: unrestricted
   tracing.sampling.probability: 1
 distlock:
-  strict: true
   initialize-schema: always
   txn:
     timeout: 5m

@@ -18,7 +18,6 @@ shop.excluded-packages: >-
   org.springframework.boot.rabbitmq, org.springframework.boot.amqp, org.apache.rocketmq
 logging.level.root: warn
 distlock:
-  strict: true
   initialize-schema: always
   txn:
     services: order, warehouse

@@ -23,7 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** What somebody reads who looks for locks in the log of an application. */
 class LogLinesTests {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.lock");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -53,7 +53,7 @@ final class Shop implements AutoCloseable {
         jdbc.execute("create table orders (id varchar(36))");
         TestPropertyValues.of(
                         "distlock.store=first",
-                        "distlock.strict=true",
+                        "distlock.diagnostics.reject=lock.inside-snapshot",
                         "distlock.wait-time=0s",
                         "distlock.lease-time=1h",
                         "distlock.locks.moved.store=second",

@@ -47,7 +47,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs in strict mode, in which the check must still only warn. */
+/** The check only warns. */
 class EarlyReleaseTests {
 
     private static final LockRequest STOCK = LockRequest.of("stock");
@@ -203,7 +203,7 @@ class EarlyReleaseTests {
     }
 
     private static List<String> logOf(BiConsumer<LockManager, Annotated> work) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.lock.interceptor.call.EarlyReleaseCheck");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems.lock");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
@@ -213,7 +213,7 @@ class EarlyReleaseTests {
                             DistlockAutoConfiguration.class,
                             DistlockAdviceAutoConfiguration.class,
                             DistlockTransactionAutoConfiguration.class))
-                    .withPropertyValues("distlock.store=memory", "distlock.strict=true", "distlock.wait-time=1m")
+                    .withPropertyValues("distlock.store=memory", "distlock.wait-time=1m")
                     .withBean(Annotated.class)
                     .run(context -> work.accept(context.getBean(LockManager.class), context.getBean(Annotated.class)));
         } finally {

@@ -47,7 +47,7 @@ class HoldOnFailureTests {
                     DistlockAutoConfiguration.class,
                     DistlockAdviceAutoConfiguration.class,
                     DistlockTransactionAutoConfiguration.class))
-            .withPropertyValues("distlock.store=memory", "distlock.strict=true")
+            .withPropertyValues("distlock.store=memory")
             .withBean(JdbcTransactionManager.class, () -> manager);
 
     @Test

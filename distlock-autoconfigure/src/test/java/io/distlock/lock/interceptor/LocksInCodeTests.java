@@ -55,7 +55,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** When the auto-configured manager releases the locks that code acquires. Runs in strict mode. */
+/** When the auto-configured manager releases the locks that code acquires. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("deprecation") // execute must keep its timing
 class LocksInCodeTests {
@@ -85,7 +85,7 @@ class LocksInCodeTests {
         context = new AnnotationConfigApplicationContext();
         TestPropertyValues.of(
                         "distlock.store=store",
-                        "distlock.strict=true",
+                        "distlock.diagnostics.reject=lock.inside-snapshot",
                         "distlock.wait-time=1m",
                         "distlock.lease-time=1h",
                         "distlock.locks.early.release=after-method",
@@ -401,7 +401,7 @@ class LocksInCodeTests {
     }
 
     @Test
-    void runInsideASnapshotIsRejectedInStrictMode() {
+    void runInsideASnapshotCanBeRejected() {
         transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
 
         assertThatThrownBy(() -> transactions.executeWithoutResult(status -> locks.run(STOCK, () -> {})))

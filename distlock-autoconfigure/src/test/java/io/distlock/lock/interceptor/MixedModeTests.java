@@ -19,7 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Runs in strict mode, in which the check must still only warn. */
+/** The check only warns. */
 @ExtendWith(OutputCaptureExtension.class)
 class MixedModeTests {
 
@@ -30,7 +30,7 @@ class MixedModeTests {
                     DistlockAutoConfiguration.class,
                     DistlockAdviceAutoConfiguration.class,
                     DistlockTransactionAutoConfiguration.class))
-            .withPropertyValues("distlock.store=memory", "distlock.strict=true");
+            .withPropertyValues("distlock.store=memory");
 
     @Test
     void annotationsAreReportedAtStartup(CapturedOutput output) {

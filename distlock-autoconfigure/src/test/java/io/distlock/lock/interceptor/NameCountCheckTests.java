@@ -26,7 +26,7 @@ class NameCountCheckTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(DistlockAutoConfiguration.class, DistlockAdviceAutoConfiguration.class))
-            .withPropertyValues("distlock.store=memory", "distlock.strict=true", "distlock.wait-time=1m");
+            .withPropertyValues("distlock.store=memory", "distlock.wait-time=1m");
 
     @Test
     void manyNamesAreLoggedOnceAndNotRejected(CapturedOutput output) {

@@ -26,7 +26,7 @@ class NullInKeyTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(DistlockAutoConfiguration.class, DistlockAdviceAutoConfiguration.class))
-            .withPropertyValues("distlock.store=memory", "distlock.strict=true")
+            .withPropertyValues("distlock.store=memory")
             .withBean(Users.class);
 
     @Test

@@ -25,7 +25,7 @@ class ScheduleCheckTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(DistlockAutoConfiguration.class, DistlockAdviceAutoConfiguration.class))
-            .withPropertyValues("distlock.store=memory", "distlock.strict=true");
+            .withPropertyValues("distlock.store=memory");
 
     @Test
     void holdThatEqualsTheRateWarnsAtStartup(CapturedOutput output) {

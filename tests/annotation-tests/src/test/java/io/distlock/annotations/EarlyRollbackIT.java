@@ -35,7 +35,7 @@ class EarlyRollbackIT {
 
     private final Servers servers = new Servers("shop", "lenient");
     private final Service shop = servers.start(
-            "shop", Mode.JOINED, BEANS, "distlock.strict=true", "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
+            "shop", Mode.JOINED, BEANS, "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
     private final Service lenient = servers.start(
             "lenient",
             Mode.JOINED,

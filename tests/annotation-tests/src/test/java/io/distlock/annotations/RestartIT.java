@@ -63,7 +63,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.client.RestClient;
 
-/** A retry begins a new transaction only if that loses nothing. Otherwise, its writes throw. Runs in strict mode. */
+/** A retry begins a new transaction only if that loses nothing. Otherwise, its writes throw. */
 @Tag("database")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestartIT {
@@ -73,7 +73,7 @@ class RestartIT {
 
     private final Servers servers = new Servers("shop", "lenient", "stopped");
     private final Service shop = servers.start(
-            "shop", Mode.JOINED, BEANS, "distlock.strict=true", "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
+            "shop", Mode.JOINED, BEANS, "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
     private final Service lenient = servers.start(
             "lenient",
             Mode.JOINED,

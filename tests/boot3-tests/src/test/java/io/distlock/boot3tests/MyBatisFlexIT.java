@@ -141,7 +141,7 @@ class MyBatisFlexIT {
 
         assertJoins("archive", "both", ledger::addAndArchive);
         assertThat(rows("main")).containsExactly("both kept");
-        assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+        assertThat(output).contains(JoinedProblem.ADDED_POOL.tag());
     }
 
     @Test
@@ -178,7 +178,7 @@ class MyBatisFlexIT {
 
         assertThat(rows("archive")).containsExactlyInAnyOrder("closed", "failed", "before an error");
         assertThat(rows("main")).isEmpty();
-        assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+        assertThat(output).contains(JoinedProblem.ADDED_POOL.tag());
     }
 
     @ParameterizedTest
@@ -205,7 +205,7 @@ class MyBatisFlexIT {
 
         assertThat(rows("archive")).containsExactly("called");
         assertThat(rows("main")).containsExactly("called");
-        assertThat(output).contains(JoinedProblem.UNKNOWN_POOL.tag());
+        assertThat(output).contains(JoinedProblem.ADDED_POOL.tag());
     }
 
     @Test
@@ -230,7 +230,7 @@ class MyBatisFlexIT {
         addArchive(url("archive"));
 
         assertThatThrownBy(() -> ledger.distributed(() -> ledger.addAndArchive("rejected")))
-                .hasStackTraceContaining(JoinedProblem.UNKNOWN_POOL.tag());
+                .hasStackTraceContaining(JoinedProblem.ADDED_POOL.tag());
 
         assertThat(rows("archive")).isEmpty();
         assertThat(rows("main")).isEmpty();
@@ -271,7 +271,7 @@ class MyBatisFlexIT {
     void exemptDataSourceCommitsWithItsCallbacks() {
         start(
                 entry("main"),
-                "distlock.diagnostics.reject=joined.unknown-pool",
+                "distlock.diagnostics.reject=joined.added-pool",
                 "distlock.txn.xa.non-xa-data-sources=dataSource");
 
         rollBack(ledger::distributed, () -> ledger.add("independent"));

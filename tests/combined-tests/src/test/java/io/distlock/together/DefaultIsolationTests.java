@@ -32,8 +32,8 @@ class DefaultIsolationTests {
     }
 
     @Test
-    void strictModeRejectsTheCallAndAcceptsBothRemedies() {
-        YamlApplication.with("strict: true").withBean(Stock.class).run(context -> {
+    void callCanBeRejectedAndBothRemediesPass() {
+        YamlApplication.with("diagnostics.reject: lock.inside-snapshot").withBean(Stock.class).run(context -> {
             Stock stock = context.getBean(Stock.class);
 
             assertThatThrownBy(() -> sellInTransaction(stock)).hasMessageContaining("REPEATABLE READ");
@@ -44,11 +44,11 @@ class DefaultIsolationTests {
     }
 
     @Test
-    void strictModeRejectsADistributedTransactionInsideALocalOne() {
-        YamlApplication.with("strict: true").withBean(Stock.class).run(context -> assertThatThrownBy(
+    void distributedTransactionInsideALocalOneIsRejected() {
+        YamlApplication.with().withBean(Stock.class).run(context -> assertThatThrownBy(
                         () -> transaction.executeWithoutResult(
                                 status -> context.getBean(Stock.class).order()))
-                .hasMessageContaining("distlock.strict"));
+                .hasMessageContaining("distlock.diagnostics.warn=txn.inside-local-transaction"));
     }
 
     private void sellInTransaction(Stock stock) {

@@ -42,7 +42,6 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = {
-            "distlock.strict=true",
             "distlock.txn.log.type=jdbc",
             "distlock.txn.idempotency.enabled=true",
             "spring.datasource.hikari.connection-init-sql=CREATE TABLE IF NOT EXISTS payment (id UUID, account VARCHAR(50), amount INT)"

@@ -22,7 +22,7 @@ import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration
 import org.springframework.boot.test.context.runner.ApplicationContextRunner
 import org.springframework.context.ApplicationContext
 
-/** Both starters in strict mode, without servers. */
+/** Both starters, without servers. */
 fun application(vararg beans: Class<*>): ApplicationContextRunner =
     ApplicationContextRunner()
         .withConfiguration(
@@ -37,7 +37,6 @@ fun application(vararg beans: Class<*>): ApplicationContextRunner =
         )
         .withPropertyValues(
             "distlock.store=memory",
-            "distlock.strict=true",
             "distlock.wait-time=${TestTimeout.SECONDS}s",
             "distlock.txn.log.type=memory",
             "distlock.txn.log.memory.allowed=true",

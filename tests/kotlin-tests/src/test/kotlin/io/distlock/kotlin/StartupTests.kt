@@ -47,8 +47,8 @@ class StartupTests {
     }
 
     @Test
-    fun tryThatReturnsAFlowIsRefusedInStrictMode() {
-        application(FlowTry::class.java).withPropertyValues("distlock.strict=true").run {
+    fun tryThatReturnsAFlowIsRefused() {
+        application(FlowTry::class.java).run {
             assertThat(it.startupFailure).hasStackTraceContaining("reserve does not cover work that runs after the method returns")
         }
     }

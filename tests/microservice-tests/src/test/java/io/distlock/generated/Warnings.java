@@ -16,7 +16,7 @@ import org.springframework.beans.factory.BeanFactory;
 /** Collects distlock's warnings per run. Thread-safe. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
-    private final List<Logger> loggers = Stream.of("io.distlock.txn", "io.distlock.spring")
+    private final List<Logger> loggers = Stream.of("io.distlock.txn", "io.distlock.spring", "io.distlock.problems")
             .map(name -> (Logger) LoggerFactory.getLogger(name))
             .toList();
     private final List<Runnable> restoring = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.distlock.neighbours;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Resilience4j's annotations on a {@code @DistributedTransaction} method, with its own auto-configuration and order, in strict mode. */
+/** Resilience4j's annotations on a {@code @DistributedTransaction} method, with its own auto-configuration and order. */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class HiddenExceptionTests {
@@ -56,7 +57,7 @@ class HiddenExceptionTests {
 
     @BeforeAll
     static void start() {
-        context = runAsService("distlock.strict=true");
+        context = runAsService();
         orders = context.getBean(Purchases.class);
         jdbc = context.getBean(JdbcTemplate.class);
         ApplicationProblems.of(context.getBeanFactory()).counts().observe((key, count) -> {
@@ -266,9 +267,8 @@ class HiddenExceptionTests {
         }
     }
 
-    private static ConfigurableApplicationContext runAsService(String property) {
-        return run(
-                property, "distlock.txn.services=shop", "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more");
+    private static ConfigurableApplicationContext runAsService(String... properties) {
+        return run(Stream.concat(Stream.of(properties), Stream.of("distlock.txn.services=shop", "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more")).toArray(String[]::new));
     }
 
     private static ConfigurableApplicationContext run(String... properties) {
@@ -279,7 +279,7 @@ class HiddenExceptionTests {
                         "spring.application.name=shop",
                         "spring.data.jdbc.repositories.enabled=false",
                         "spring.data.redis.repositories.enabled=false",
-                        "logging.level.io.distlock.txn.autoconfigure.interceptor.HiddenExceptionCheck=warn",
+                        "logging.level.io.distlock.problems=warn",
                         "distlock.store=memory",
                         "resilience4j.retry.instances.order.max-attempts=2",
                         "resilience4j.retry.instances.order.wait-duration=1ms")

@@ -92,7 +92,6 @@ class LibraryHookTests {
                             DistlockRedisAutoConfiguration.class,
                             DistributedTransactionAutoConfiguration.class))
                     .withPropertyValues(
-                            "distlock.strict=true",
                             "distlock.store=memory",
                             "distlock.txn.log.type=memory",
                             "distlock.txn.log.memory.allowed=true")

@@ -79,8 +79,8 @@ class RoutedDecisionLogTests {
     }
 
     @Test
-    void strictModeRejectsTheRouter() {
-        runner.withPropertyValues("distlock.strict=true").run(context -> assertThat(context)
+    void routerCanBeRejected() {
+        runner.withPropertyValues("distlock.diagnostics.reject=database.variable-log").run(context -> assertThat(context)
                 .getFailure()
                 .hasStackTraceContaining(DatabaseProblem.VARIABLE_LOG.tag())
                 .hasStackTraceContaining("routes between several data sources"));

@@ -234,7 +234,7 @@ class RedisRegisterIT {
     }
 
     @Test
-    void runningServerThatSuspendsFsyncIsReportedAndCountedEvenInStrictMode() {
+    void runningServerThatSuspendsFsyncIsReportedAndCounted() {
         AtomicLong nanos = watchFirstServer(Problems.withDefaults());
         assertThat(ask(0)).isNotInstanceOf(Reply.Refused.class);
         assertThat(nodes.get(0).warnings()).isEmpty();

@@ -353,6 +353,17 @@ public enum JoinedProblem implements Problem {
             "Declare the pool as a bean without @RefreshScope or another scope. If its work is meant to be independent, also name it in"
                     + " distlock.txn.xa.non-xa-data-sources."),
 
+    /**
+     * A transaction uses a pool that was added to MyBatis-Flex after startup, and that cannot be prepared. Its writes can stay after a rollback.
+     *
+     * <p>Such a pool commits before the decision in the initiator, and does not join in a called service.
+     */
+    ADDED_POOL(
+            "joined.added-pool",
+            WARN,
+            "Transaction '%s' uses a pool that was added to MyBatis-Flex after startup. Its writes commit on their own, and can stay after a rollback.",
+            "Declare every pool as a bean, with a @Primary FlexDataSource over them."),
+
     /** SQL runs through a direct reference to a pool, instead of its bean. Its writes stay after a rollback. */
     RAW_POOL(
             "joined.raw-pool",

@@ -71,7 +71,7 @@ class TryResultIT {
     }
 
     @Test
-    void tryThatChangesItsArgumentIsReportedAndStillCommitsInStrictMode() {
+    void tryThatChangesItsArgumentIsReportedAndStillCommits() {
         assertThat(reserve(new WithoutResult()).commit()).isInstanceOf(Outcome.Committed.class);
 
         assertThat(journal).containsExactly("confirm null");

@@ -26,7 +26,7 @@ class DefaultIsolationIT {
             new ApplicationContextRunner()
                     .withConfiguration(AutoConfigurations.of(
                             DistlockAutoConfiguration.class, DistlockAdviceAutoConfiguration.class))
-                    .withPropertyValues("distlock.store=memory", "distlock.strict=true")
+                    .withPropertyValues("distlock.store=memory", "distlock.diagnostics.reject=lock.inside-snapshot")
                     .withBean(Stock.class)
                     .run(context -> {
                         Stock stock = context.getBean(Stock.class);

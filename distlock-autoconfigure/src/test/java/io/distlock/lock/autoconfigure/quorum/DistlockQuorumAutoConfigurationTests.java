@@ -231,7 +231,7 @@ class DistlockQuorumAutoConfigurationTests {
 
     @Test
     void manyKeysAreReportedButNotRejected() {
-        runner.withPropertyValues("distlock.strict=true").run(context -> {
+        runner.run(context -> {
             List<Problem> seen = new ArrayList<>();
             ApplicationProblems.of(context).counts().observe((key, count) -> seen.add(key.problem()));
             register.close(); // attempts then fail at once, which saves 10,000 rounds of Paxos

@@ -228,8 +228,8 @@ class DistlockZooKeeperAutoConfigurationTests {
     }
 
     @Test
-    void connectStringBesideAClientIsRejectedInStrictMode() {
-        two.withPropertyValues(SERVERS, "distlock.strict=true").run(context -> assertThatThrownBy(
+    void connectStringBesideAClientIsRejected() {
+        two.withPropertyValues(SERVERS).run(context -> assertThatThrownBy(
                         () -> context.getBean(LockEngines.class).engine(""))
                 .hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
     }

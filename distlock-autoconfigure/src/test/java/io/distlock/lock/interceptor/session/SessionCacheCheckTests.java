@@ -59,7 +59,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.request.ServletWebRequest;
 
-/** Runs in strict mode, in which the check must still only warn. */
+/** The check only warns. */
 @Tag("slow")
 class SessionCacheCheckTests {
 
@@ -73,7 +73,7 @@ class SessionCacheCheckTests {
     private final SqlSession session = new SqlSessionTemplate(sessions);
     private final Items items = session.getMapper(Items.class);
     private final JdbcTemplate jdbc = new JdbcTemplate(DATABASE);
-    private final Logger logger = (Logger) LoggerFactory.getLogger(SessionCacheCheck.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems.lock.data-read-before-lock");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeAll
@@ -327,7 +327,7 @@ class SessionCacheCheckTests {
                         DistlockAutoConfiguration.class,
                         DistlockAdviceAutoConfiguration.class,
                         DistlockTransactionAutoConfiguration.class))
-                .withPropertyValues("distlock.store=memory", "distlock.strict=true", "distlock.wait-time=1m")
+                .withPropertyValues("distlock.store=memory", "distlock.wait-time=1m")
                 .withUserConfiguration(Transactions.class)
                 .withBean(JpaTransactionManager.class, () -> new JpaTransactionManager(factory))
                 .withBean(Locked.class)

@@ -201,11 +201,13 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         if (checkedTypes.contains(type)) {
             return;
         }
-        annotation.checkDeclarations(type, findings);
-        List<Callbacks.Callback> fallbacks = annotation.fallbackMethods(type).stream()
-                .map(method -> new Callbacks.Callback(
-                        method, "a fallback method", "Let the fallback call another bean.", false))
-                .toList();
+        List<Callbacks.Callback> fallbacks = new ArrayList<>();
+        // These need beans of distlock, which a failed startup can no longer create.
+        inspect(type, () -> {
+            annotation.checkDeclarations(type, findings);
+            annotation.fallbackMethods(type).forEach(method -> fallbacks.add(new Callbacks.Callback(
+                        method, "a fallback method", "Let the fallback call another bean.", false)));
+        });
         checkCallbacks(type, fallbacks);
         Set<Method> unproxied = Stream.concat(callbacks.stream(), fallbacks.stream())
                 .map(Callbacks.Callback::method)

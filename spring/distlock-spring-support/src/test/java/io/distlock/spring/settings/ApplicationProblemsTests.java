@@ -83,7 +83,7 @@ class ApplicationProblemsTests {
 
         assertThat(output.getOut().lines().filter(line -> line.contains("WARN")))
                 .hasSize(2)
-                .allMatch(line -> line.contains("io.distlock.problems.joined.unknown-pool")
+                .allMatch(line -> line.contains("distlock.problems.joined.unknown-pool")
                         && line.endsWith("[distlock:joined.unknown-pool]"))
                 .anyMatch(line -> line.contains("'100%s {}'"));
     }

@@ -39,7 +39,7 @@ class VirtualThreadsTests {
         "true, 21, 9, false",
         "false, 21, 8, false"
     })
-    void pinningDriverOnlyWarnsInStrictMode(
+    void pinningDriverOnlyWarns(
             String enabled, int jdk, int driver, boolean warns, @TempDir Path folder, CapturedOutput output)
             throws IOException {
         Path source = Files.writeString(

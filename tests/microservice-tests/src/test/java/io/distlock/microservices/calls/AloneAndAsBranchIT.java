@@ -31,7 +31,6 @@ class AloneAndAsBranchIT extends AloneAndAsBranchContract {
                 "stock",
                 StockService.class,
                 "spring.jpa.open-in-view=true",
-                "distlock.strict=true",
                 "distlock.txn.xa.enabled=false");
     }
 

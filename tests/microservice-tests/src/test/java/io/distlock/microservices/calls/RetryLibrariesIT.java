@@ -60,8 +60,7 @@ class RetryLibrariesIT {
             .withPropertyValues(
                     "distlock.txn.log.type=memory",
                     "distlock.txn.log.memory.allowed=true",
-                    "distlock.initialize-schema=always",
-                    "distlock.strict=true");
+                    "distlock.initialize-schema=always");
 
     @BeforeAll
     static void start() {
@@ -98,7 +97,7 @@ class RetryLibrariesIT {
 
     @Test
     void retriesWithinOneLocalTransactionAreReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.txn.autoconfigure.tcc");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
         logger.setLevel(Level.WARN);
         try {
             runner.withBean(Account.class).run(context -> assertThat(context).hasNotFailed());

@@ -54,7 +54,7 @@ final class Application implements AutoCloseable {
                         "logging.level.org.hibernate=off",
                         "logging.level.org.springframework.batch=off",
                         "logging.level.com.alibaba.druid=off",
-                        "logging.level.io.distlock.txn.xa.joined.JoinedBranch=warn",
+                        "logging.level.io.distlock.problems.joined=warn",
                         "distlock.initialize-schema=always",
                         "distlock.txn.services=order, stock",
                         "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more",

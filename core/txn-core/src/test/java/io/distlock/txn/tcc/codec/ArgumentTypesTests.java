@@ -212,7 +212,7 @@ class ArgumentTypesTests {
     }
 
     @Test
-    void lostFieldWarnsOnceOrIsRejectedInStrictMode() {
+    void lostFieldWarnsOnceOrIsRejected() {
         Answered answered = new Answered();
         answered.id = 7;
         Asked asked = new Asked();
@@ -232,7 +232,7 @@ class ArgumentTypesTests {
     }
 
     @Test
-    void changedValueWarnsOnceOrIsRejectedInStrictMode() {
+    void changedValueWarnsOnceOrIsRejected() {
         Timestamp precise = Timestamp.valueOf("2026-07-02 00:30:00.123456");
         Calendar elsewhere = Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo"));
 

@@ -22,7 +22,7 @@ import org.springframework.test.context.transaction.TestTransaction;
 
 /** Each way to lock works in a slice, also with stores whose beans are outside it. */
 @Tag("slow")
-@DataJpaTest(properties = {"distlock.store=mainStore", "distlock.locks.run.store=etcd", "distlock.strict=true"})
+@DataJpaTest(properties = {"distlock.store=mainStore", "distlock.locks.run.store=etcd"})
 @AutoConfigureTestLocks
 class LockSliceTests {
 

@@ -48,7 +48,7 @@ final class FlexConnections implements DataSourceProxies.Connections {
         boolean mustPrepare = transaction.work().transaction() instanceof IncomingCall;
         Optional<JoinedPool> pool = joinsAdded && !mustPrepare ? join(target) : Optional.empty();
         if (pool.isEmpty()) {
-            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.UNKNOWN_POOL);
+            UnjoinedPoolCheck.escapes(transaction, JoinedProblem.ADDED_POOL);
             return independentConnection(transaction);
         }
         DataSource joined = new DelegatingDataSource(target) {

@@ -95,7 +95,7 @@ final class UnjoinedPoolCheck implements LocalTransactionObserver {
     @Override
     public void beforeUnpreparedCommit() {
         problems.application()
-                .report(JoinedProblem.UNKNOWN_POOL, work.transaction().options().name());
+                .report(JoinedProblem.ADDED_POOL, work.transaction().options().name());
     }
 
     /** Spring keeps the connection of each data source that the method has used. A handler leaves no such trace. */

@@ -55,7 +55,7 @@ class MySqlXaTests {
                 .isThrownBy(() -> MySqlXa.reportReplay(
                         "orders",
                         server,
-                        ApplicationProblems.create(new MockEnvironment().withProperty("distlock.strict", "true"))))
+                        ApplicationProblems.create(new MockEnvironment())))
                 .withMessageContainingAll(DatabaseProblem.TRANSACTION_REPLAY.tag(), "'orders'");
     }
 

@@ -94,7 +94,6 @@ abstract class IdempotentContract {
             .withUserConfiguration(MyBatis.class, Shop.class)
             .withPropertyValues(
                     "spring.application.name=orders",
-                    "distlock.strict=true",
                     "distlock.initialize-schema=always",
                     "distlock.txn.idempotency.enabled=true");
 

@@ -57,7 +57,7 @@ class IdempotentStartupTests {
             .withBean(
                     DataSource.class,
                     () -> new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"))
-            .withPropertyValues("distlock.strict=true", "distlock.txn.idempotency.enabled=true");
+            .withPropertyValues("distlock.txn.idempotency.enabled=true");
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
@@ -86,17 +86,15 @@ class IdempotentStartupTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void selfInvocationWarns(CapturedOutput output) {
+    void selfInvocationFailsStartup() {
         runner.withBean(SelfInvocation.class)
-                .run(context -> assertThat(output).containsPattern("WARN.*@Idempotent on .*SelfInvocation"));
+                .run(context -> assertThat(context).getFailure().rootCause().message().containsPattern("@Idempotent on .*SelfInvocation"));
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void selfInvocationFromAnotherIdempotentMethodWarns(CapturedOutput output) {
+    void selfInvocationFromAnotherIdempotentMethodFailsStartup() {
         runner.withBean(Batch.class)
-                .run(context -> assertThat(output).containsPattern("WARN.*@Idempotent on .*Batch.run"));
+                .run(context -> assertThat(context).getFailure().rootCause().message().containsPattern("@Idempotent on .*Batch.run"));
     }
 
     @Test

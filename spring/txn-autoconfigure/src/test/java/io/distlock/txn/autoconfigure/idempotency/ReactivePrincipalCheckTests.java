@@ -76,7 +76,6 @@ class ReactivePrincipalCheckTests {
                 .withBean(handler)
                 .withPropertyValues(
                         "distlock.txn.idempotency.enabled=true",
-                        "distlock.strict=true",
                         "distlock.diagnostics.reject=*")
                 .run(context -> assertThat(context.getStartupFailure()).isNull());
     }

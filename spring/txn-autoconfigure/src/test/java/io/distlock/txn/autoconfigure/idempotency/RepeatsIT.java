@@ -69,7 +69,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** A repeat gets exactly the first answer, or a problem says why it cannot. Strict mode rejects none of these programs. */
+/** A repeat gets exactly the first answer, or a problem says why it cannot. None of these programs is rejected. */
 @Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 class RepeatsIT {
@@ -91,7 +91,6 @@ class RepeatsIT {
             .withBean(HikariDataSource.class, this::pool)
             .withUserConfiguration(Payments.class)
             .withPropertyValues(
-                    "distlock.strict=true",
                     "distlock.initialize-schema=always",
                     "distlock.txn.idempotency.enabled=true",
                     "distlock.txn.idempotency.wait-time=10m");

@@ -34,7 +34,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ExtendWith(OutputCaptureExtension.class)
 class CallCompletionTests {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(CallCompletion.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock");
     private final BranchWatcher watcher = new BranchWatcher(Duration.ZERO);
     private final BranchCalls participants = mock();
 

@@ -30,10 +30,10 @@ class InDoubtRetryCheckTests {
             .withConfiguration(AutoConfigurations.of(
                     DistributedTransactionAutoConfiguration.class, DistributedTransactionAdviceAutoConfiguration.class))
             .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true", "distlock.strict=true");
+                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     @Test
-    void retriesOfAnUnknownOutcomeWarnInStrictMode() {
+    void retriesOfAnUnknownOutcomeWarn() {
         assertReports(3, Enabled.class, Unsafe.class);
     }
 

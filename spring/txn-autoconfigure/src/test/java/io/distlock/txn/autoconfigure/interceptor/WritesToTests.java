@@ -160,13 +160,10 @@ class WritesToTests {
     }
 
     @Test
-    void selfInvocationIsReportedUnlessTheCallerHasTheNames(CapturedOutput output) {
-        runner.withUserConfiguration(CallsItself.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output)
+    void selfInvocationIsRejectedUnlessTheCallerHasTheNames() {
+        runner.withUserConfiguration(CallsItself.class).run(context -> assertThat(context).getFailure().rootCause().message()
                 .contains(AnnotationProblem.SELF_INVOCATION.tag(), "withoutNames()")
-                .doesNotContain("withNames()");
+                .doesNotContain("withNames()"));
     }
 
     @Test

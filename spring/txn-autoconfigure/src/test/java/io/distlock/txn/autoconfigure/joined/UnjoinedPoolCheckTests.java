@@ -17,13 +17,16 @@ class UnjoinedPoolCheckTests {
     static final SharedApplication app = SharedApplication.joined().rejecting(JoinedProblem.UNKNOWN_POOL);
 
     @Test
-    void sqlOnAPoolThatIsNoBeanIsRejected() {
+    void sqlOnAPoolThatIsNoBeanOnlyWarnsBecauseItHasCommitted() {
         DataSource unknown = database();
 
-        app.assertRejects(JoinedProblem.UNKNOWN_POOL, () -> {
+        app.commit(() -> {
             app.insert("a");
             insert(unknown, "b");
         });
+
+        assertThat(app.notes()).containsExactly("a");
+        assertThat(app.reported()).containsExactly(JoinedProblem.UNKNOWN_POOL.tag());
     }
 
     @Test

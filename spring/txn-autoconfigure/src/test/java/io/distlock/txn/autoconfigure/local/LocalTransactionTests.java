@@ -184,7 +184,7 @@ class LocalTransactionTests {
 
     @Test
     void localTransactionAroundADistributedOneStaysApart() {
-        run((work, context) -> {
+        run(runner.withPropertyValues("distlock.diagnostics.warn=txn.inside-local-transaction"), (work, context) -> {
             assertThatExceptionOfType(IllegalArgumentException.class)
                     .isThrownBy(() -> work.local(() -> {
                         work.insert("around");
@@ -421,7 +421,11 @@ class LocalTransactionTests {
     }
 
     private void run(Behaviour behaviour) {
-        runner.run(context -> {
+        run(runner, behaviour);
+    }
+
+    private static void run(ApplicationContextRunner application, Behaviour behaviour) {
+        application.run(context -> {
             LocalWork work = new LocalWork(context);
             work.createTable();
             behaviour.check(work, context);

@@ -52,7 +52,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 class RouteChangeTests {
 
-    private static final String STRICT = "distlock.strict=true";
+    private static final String REJECT = "distlock.diagnostics.reject=local.route-ignored";
     private final DriverManagerDataSource east = database();
     private final DriverManagerDataSource west = database();
     private final Map<Object, Object> targets = Map.of(
@@ -60,7 +60,7 @@ class RouteChangeTests {
     private String route = "east";
     private DataSource dataSource = router(() -> route, targets);
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(LocalTransactionBranch.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
 
     @BeforeEach
     void enableWarnings() {
@@ -132,7 +132,7 @@ class RouteChangeTests {
 
     @Test
     void routesToTheSameDatabaseAreAccepted() {
-        transact(manager -> List.of("east", "alias", "default", "east").forEach(key -> write(manager, key)), STRICT);
+        transact(manager -> List.of("east", "alias", "default", "east").forEach(key -> write(manager, key)), REJECT);
 
         assertThat(rows(east)).hasSize(4);
     }
@@ -151,10 +151,10 @@ class RouteChangeTests {
     }
 
     @Test
-    void readOnAnotherRouteIsRejectedInStrictMode() {
+    void readOnAnotherRouteCanBeRejected() {
         assertThatThrownBy(
-                        () -> transact(manager -> List.of("east", "west").forEach(key -> read(manager, key)), STRICT))
-                .hasMessageContainingAll(LocalProblem.ROUTE_IGNORED.tag(), "distlock.strict");
+                        () -> transact(manager -> List.of("east", "west").forEach(key -> read(manager, key)), REJECT))
+                .hasMessageContainingAll(LocalProblem.ROUTE_IGNORED.tag(), "distlock.diagnostics.reject");
     }
 
     @Test
@@ -176,7 +176,7 @@ class RouteChangeTests {
                     write(manager, "any");
                     assertThat(read(manager, "any")).hasSize(1);
                 },
-                STRICT);
+                REJECT);
 
         assertThat(rows(east)).hasSize(1);
     }
@@ -186,7 +186,7 @@ class RouteChangeTests {
         AtomicInteger turn = new AtomicInteger();
         dataSource = router(() -> turn.incrementAndGet() % 2 == 0 ? "east" : "west", targets);
 
-        transact(manager -> List.of("a", "b", "c", "d").forEach(key -> write(manager, key)), STRICT);
+        transact(manager -> List.of("a", "b", "c", "d").forEach(key -> write(manager, key)), REJECT);
 
         assertThat(List.of(rows(east).size(), rows(west).size())).containsExactlyInAnyOrder(0, 4);
     }
@@ -201,7 +201,7 @@ class RouteChangeTests {
                     independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
                     independent.executeWithoutResult(status -> write(manager, "west"));
                 },
-                STRICT);
+                REJECT);
 
         assertThat(rows(east)).containsExactly("east");
         assertThat(rows(west)).containsExactly("west");

@@ -60,7 +60,7 @@ class RetriedTryTests {
             .withBean(DataSource.class, () -> database)
             .withBean(Card.class, () -> new Card(this::charge, refunds::add))
             .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true", "distlock.strict=true");
+                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -128,7 +128,7 @@ class RetriedTryTests {
 
     @Test
     void retriedCancelWithTheDefaultFenceIsReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger(getClass().getPackageName());
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
         logger.setLevel(Level.WARN);
         try {
             runner.withBean(Points.class).run(context -> assertThat(context).hasNotFailed());
@@ -143,7 +143,7 @@ class RetriedTryTests {
 
     @Test
     void proxyThatCannotShareTheBranchIsReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger(RetriedTryAdvisor.class);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
         logger.setLevel(Level.WARN);
         ProxyFactory factory = new ProxyFactory(new Points());
         factory.setFrozen(true);

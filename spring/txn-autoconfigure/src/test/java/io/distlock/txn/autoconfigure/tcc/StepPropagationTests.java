@@ -21,7 +21,7 @@ class StepPropagationTests {
             .withConfiguration(TccDatabaseIT.CONFIGURATION)
             .withBean(DataSource.class, () -> JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "sa", ""))
             .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true", "distlock.strict=true");
+                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     private final ApplicationContextRunner rejecting = runner.withPropertyValues("distlock.diagnostics.reject=tcc.*");
 

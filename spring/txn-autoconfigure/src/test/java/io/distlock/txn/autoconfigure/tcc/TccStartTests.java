@@ -77,17 +77,17 @@ class TccStartTests {
     }
 
     private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("io.distlock.txn.autoconfigure");
+        return (Logger) LoggerFactory.getLogger("io.distlock");
     }
 
     @Test
-    void changedArgumentIsRejectedOnlyInStrictMode() {
+    void changedArgumentIsRejectedUnlessItIsAccepted() {
         ApplicationContextRunner tagging = runner.withBean(Tags.class);
 
-        tagging.run(
+        tagging.withPropertyValues("distlock.diagnostics.warn=tcc.argument-changed").run(
                 context -> assertThat(tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
                         .isOne());
-        tagging.withPropertyValues("distlock.strict=true").run(context -> assertThatThrownBy(
+        tagging.run(context -> assertThatThrownBy(
                         () -> tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
                 .hasMessageContainingAll(TccProblem.ARGUMENT_CHANGED.tag(), "argument 1.state "));
     }
@@ -150,7 +150,7 @@ class TccStartTests {
 
     @Test
     void distributedTransactionInsideOfALocalOneIsToldOnce() {
-        runner.run(context -> {
+        runner.withPropertyValues("distlock.diagnostics.warn=txn.inside-local-transaction").run(context -> {
             for (int i = 0; i < 2; i++) {
                 context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
                     try {

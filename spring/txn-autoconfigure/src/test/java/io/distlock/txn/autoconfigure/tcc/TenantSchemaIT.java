@@ -52,7 +52,7 @@ class TenantSchemaIT {
     private volatile String defaultTenant = "";
     private volatile boolean available = true;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(getClass().getPackageName());
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(TccDatabaseIT.CONFIGURATION)
             .withBean(DataSource.class, Tenants::new)

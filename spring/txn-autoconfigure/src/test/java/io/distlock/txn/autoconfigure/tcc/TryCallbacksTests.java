@@ -58,9 +58,8 @@ class TryCallbacksTests {
             .withBean("payment", Payment.class, () -> new Payment(() -> insideTry.run()))
             .withBean(Listeners.class, () -> new Listeners(received))
             .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
-    private final ApplicationContextRunner strict = runner.withPropertyValues("distlock.strict=true");
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(TryCallbacks.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
 
     @BeforeEach
     void enableWarnings() {
@@ -73,8 +72,8 @@ class TryCallbacksTests {
     }
 
     @Test
-    void listenerWarnsOnceAndStillRuns(CapturedOutput output) {
-        runner.run(context -> {
+    void acceptedListenerWarnsOnceAndStillRuns(CapturedOutput output) {
+        runner.withPropertyValues("distlock.diagnostics.warn=tcc.callback-in-try").run(context -> {
             insideTry = () -> context.publishEvent("reserved");
 
             transact(context, context.getBean(Stock.class)::reserve);
@@ -89,7 +88,7 @@ class TryCallbacksTests {
 
     @Test
     void callbackThatCannotBeInspectedDoesNotFailTheTry() {
-        strict.run(context -> {
+        runner.run(context -> {
             insideTry = () -> TransactionSynchronizationManager.registerSynchronization(
                     OptionalLibrary.missingFrom(Uninspectable.class, TransactionSynchronization.class));
 
@@ -98,8 +97,8 @@ class TryCallbacksTests {
     }
 
     @Test
-    void strictModeRejectsTheTryBeforeTheCallbackRuns() {
-        strict.run(context -> {
+    void tryIsRejectedBeforeTheCallbackRuns() {
+        runner.run(context -> {
             insideTry =
                     () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                         @Override
@@ -117,7 +116,7 @@ class TryCallbacksTests {
 
     @Test
     void callerListenersBeforeCommitListenersAndResourceCleanupAreAccepted() {
-        strict.run(context -> {
+        runner.run(context -> {
             insideTry = () -> {
                 context.publishEvent(1);
                 new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:")).execute("SELECT 1");
@@ -134,7 +133,7 @@ class TryCallbacksTests {
 
     @Test
     void listenerOfAnIntentTryWaitsForTheGlobalOutcome() {
-        strict.run(context -> {
+        runner.run(context -> {
             insideTry = () -> context.publishEvent("charged");
 
             transact(context, () -> {

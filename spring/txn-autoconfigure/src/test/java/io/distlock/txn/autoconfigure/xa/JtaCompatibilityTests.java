@@ -76,7 +76,6 @@ class JtaCompatibilityTests {
                     TransactionAutoConfiguration.class))
             .withBean(Entries.class)
             .withPropertyValues(
-                    "distlock.strict=true",
                     "distlock.txn.log.type=memory",
                     "distlock.txn.log.memory.allowed=true",
                     "distlock.txn.xa.enabled=true",
@@ -173,8 +172,8 @@ class JtaCompatibilityTests {
     }
 
     @Test
-    void ownManagerIsReportedAtStartupAndWhenItFails(CapturedOutput output) {
-        runner.withUserConfiguration(OwnManager.class).run(context -> {
+    void acceptedOwnManagerIsReportedAtStartupAndWhenItFails(CapturedOutput output) {
+        runner.withPropertyValues("distlock.diagnostics.warn=jta.local-manager").withUserConfiguration(OwnManager.class).run(context -> {
             assertThat(output).contains(JtaProblem.LOCAL_MANAGER.tag(), "'own'", "Remove that bean");
 
             assertThatExceptionOfType(IllegalTransactionStateException.class)
@@ -184,9 +183,9 @@ class JtaCompatibilityTests {
     }
 
     @Test
-    void unrelatedManagerThatReplacesTheJtaManagerIsReported(CapturedOutput output) {
+    void unrelatedManagerThatReplacesTheJtaManagerFailsStartup() {
         runner.withBean("other", PlatformTransactionManager.class, () -> mock())
-                .run(context -> assertThat(output).contains(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContainingAll(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
     }
 
     @Test
@@ -204,15 +203,8 @@ class JtaCompatibilityTests {
     }
 
     @Test
-    void ownManagerFailsAtStartupWithListedServices() {
-        runner.withUserConfiguration(OwnManager.class)
-                .withPropertyValues(
-                        "spring.application.name=order",
-                        "distlock.txn.services=order",
-                        "distlock.txn.http.enabled=false",
-                        "distlock.txn.log.scope=shared")
-                .run(context -> assertThat(context)
-                        .getFailure()
+    void ownManagerFailsStartup() {
+ runner.withUserConfiguration(OwnManager.class).run(context -> assertThat(context).getFailure().rootCause()
                         .hasMessageContainingAll(JtaProblem.LOCAL_MANAGER.tag(), "'own'"));
     }
 
@@ -261,7 +253,7 @@ class JtaCompatibilityTests {
 
     @Test
     void lockWaitOfAnUnsupportedDatabaseIsReported(CapturedOutput output) {
-        Logger logger = (Logger) LoggerFactory.getLogger(EnlistingDataSource.class);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.problems");
         logger.setLevel(Level.WARN);
         try {
             runner.withPropertyValues("distlock.txn.lock-wait=2s")

@@ -82,7 +82,6 @@ class XaDatabasesStartIT {
                             DistributedTransactionXaJdbcAutoConfiguration.class,
                             XADataSourceAutoConfiguration.class))
                     .withPropertyValues(
-                            "distlock.strict=true",
                             "distlock.txn.xa.enabled=true",
                             "distlock.txn.log.type=memory",
                             "distlock.txn.log.memory.allowed=true",

@@ -75,8 +75,8 @@ class XaStartupChecksTests {
     }
 
     @Test
-    void managerOfTheApplicationWins() {
-        runner.withBean("own", PlatformTransactionManager.class, () -> Mockito.mock())
+    void acceptedManagerOfTheApplicationWins() {
+        runner.withPropertyValues("distlock.diagnostics.warn=jta.manager-replaced").withBean("own", PlatformTransactionManager.class, () -> Mockito.mock())
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(JtaTransactionManager.class));
     }
 

@@ -90,8 +90,8 @@ class ZooKeeperLogIT {
     }
 
     @Test
-    void connectStringBesideAClientIsRejectedInStrictMode() {
-        runner.withPropertyValues("distlock.strict=true")
+    void connectStringBesideAClientIsRejected() {
+        runner
                 .withBean(
                         "own",
                         CuratorFramework.class,

@@ -41,7 +41,7 @@ class DelayedExchangeTests {
     void returnOfADelayedMessageIsLoggedOncePerExchange(CapturedOutput output) throws Exception {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.registerSingleton("template", new RabbitTemplate(returningMandatoryMessages()));
-        Logger log = (Logger) LoggerFactory.getLogger(RabbitBroker.class);
+        Logger log = (Logger) LoggerFactory.getLogger("io.distlock");
         log.setLevel(Level.WARN);
         try (RabbitBroker broker = new RabbitBroker(beans)) {
             send(broker, delayed("later"));

@@ -57,14 +57,14 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 class PlainTransactionMessagesTests {
 
-    private static final Logger RELAY_LOG = (Logger) LoggerFactory.getLogger(MessageRelay.class);
+    private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.distlock");
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final RecordingBroker broker = new RecordingBroker();
 
     @AfterEach
     void resetLog() {
-        RELAY_LOG.setLevel(null);
+        LOG.setLevel(null);
     }
 
     /** Repeats with new data sources, because their identity hashes decide the order of the thread's resources. */
@@ -127,7 +127,7 @@ class PlainTransactionMessagesTests {
 
     @Test
     void rewritingOneRowForManyMessagesIsReportedOnce(CapturedOutput output) {
-        RELAY_LOG.setLevel(Level.WARN);
+        LOG.setLevel(Level.WARN);
         runner(false).run(context -> {
             TransactionTemplate observed = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             TransactionTemplate unobserved =

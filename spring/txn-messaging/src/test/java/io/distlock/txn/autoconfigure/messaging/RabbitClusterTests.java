@@ -40,7 +40,7 @@ class RabbitClusterTests {
 
     private static final String WARNING = MessageProblem.OTHER_CLUSTER.tag();
 
-    private final Logger log = (Logger) LoggerFactory.getLogger(RabbitBroker.class.getPackageName());
+    private final Logger log = (Logger) LoggerFactory.getLogger("io.distlock");
     private final CompletableFuture<Void> reachable = new CompletableFuture<>();
 
     @BeforeEach

@@ -55,7 +55,7 @@ class TemplateCustomizationTests {
             RabbitMessage.of("shop", "placed", "x").withTemplate("template");
     private static final String WARNING = "withTemplate()";
 
-    private final Logger log = (Logger) LoggerFactory.getLogger(KafkaBroker.class.getPackageName());
+    private final Logger log = (Logger) LoggerFactory.getLogger("io.distlock");
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     private final KafkaBroker kafka = new KafkaBroker(beans, true);
     private final RabbitBroker rabbit = new RabbitBroker(beans);

@@ -271,12 +271,14 @@ class TransactionalMessagesTests {
         producers.setTransactionIdPrefix("tx-");
 
         base(mode.withoutJta())
+                .withPropertyValues("distlock.diagnostics.reject=local.only-kafka-manager")
                 .withBean(
                         "kafkaTransactionManager",
                         KafkaTransactionManager.class,
                         () -> new KafkaTransactionManager<>(producers))
                 .run(context -> assertThat(context)
                         .getFailure()
+                        .rootCause()
                         .hasMessageContainingAll(
                                 LocalProblem.ONLY_KAFKA_MANAGER.tag(), "@Primary JdbcTransactionManager"));
     }
@@ -342,7 +344,6 @@ class TransactionalMessagesTests {
                 .withPropertyValues(
                         "spring.application.name=order",
                         "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
-                        "distlock.strict=true",
                         "distlock.initialize-schema=always",
                         selected.property,
                         "distlock.txn.http.enabled=false",

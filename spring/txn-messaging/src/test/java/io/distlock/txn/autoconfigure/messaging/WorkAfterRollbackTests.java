@@ -114,7 +114,6 @@ class WorkAfterRollbackTests {
                 .withPropertyValues(
                         "spring.application.name=order",
                         "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
-                        "distlock.strict=true",
                         "distlock.initialize-schema=always",
                         "distlock.txn.services=order",
                         "distlock.txn.http.enabled=false",
