@@ -1,7 +1,10 @@
 package io.distlock.txn.autoconfigure.http.discovery;
 
 import io.distlock.txn.autoconfigure.http.CachedAddresses;
+import java.net.MalformedURLException;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.cloud.client.ServiceInstance;
@@ -47,11 +50,11 @@ final class DiscoveredAddresses implements CachedAddresses {
     /** Never without TLS if it was asked for. */
     private static URI address(ServiceInstance instance, URI base) {
         String scheme = instance.isSecure() ? "https" : base.getScheme();
-        return URI.create(scheme + "://" + host(instance) + ":" + instance.getPort() + base.getRawPath());
-    }
-
-    private static String host(ServiceInstance instance) {
-        String host = instance.getHost();
-        return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+        try {
+            // The constructors of URI would encode the path a second time.
+            return new URL(scheme, instance.getHost(), instance.getPort(), base.getRawPath()).toURI();
+        } catch (MalformedURLException | URISyntaxException e) {
+            throw new IllegalArgumentException("The registry lists an invalid address for " + base, e);
+        }
     }
 }

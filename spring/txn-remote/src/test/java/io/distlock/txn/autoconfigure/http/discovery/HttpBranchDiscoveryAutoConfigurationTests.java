@@ -51,6 +51,13 @@ class HttpBranchDiscoveryAutoConfigurationTests {
     }
 
     @Test
+    void contextPathKeepsItsEscapes() {
+        discovering.run(context -> assertThat(
+                        context.getBean(TargetAddresses.class).of("stock", URI.create("http://stock/a%20b%2Fc")))
+                .hasToString("http://10.0.0.1:8081/a%20b%2Fc"));
+    }
+
+    @Test
     void portsReadTheSameWhereNumbersHaveOtherDigits() {
         Locale usual = Locale.getDefault();
         Locale.setDefault(Locale.forLanguageTag("ar-EG"));
