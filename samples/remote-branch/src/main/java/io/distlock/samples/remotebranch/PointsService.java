@@ -46,9 +46,10 @@ public final class PointsService implements AutoCloseable {
      *
      * @param port 0 for any that is free
      * @param database with the points
+     * @param secrets the first signs, and all verify
      */
-    public PointsService(int port, DataSource database, String keyId, byte[] secret) throws IOException, SQLException {
-        signatures = new Signatures(keyId, secret);
+    public PointsService(int port, DataSource database, List<String> secrets) throws IOException, SQLException {
+        signatures = new Signatures(secrets);
         table = new PointsTable(database);
         orders = new Orders(signatures, NAME, table);
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
@@ -62,8 +63,9 @@ public final class PointsService implements AutoCloseable {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(Objects.requireNonNull(System.getenv("POINTS_DATABASE"), "POINTS_DATABASE is not set"));
         String secret = Objects.requireNonNull(System.getenv("DISTLOCK_SECRET"), "DISTLOCK_SECRET is not set");
+        String other = System.getenv("DISTLOCK_OTHER_SECRET"); // during a rotation
         String shop = Objects.requireNonNull(System.getenv("SHOP_URL"), "SHOP_URL is not set");
-        new PointsService(8090, database, "default", secret.getBytes(StandardCharsets.UTF_8))
+        new PointsService(8090, database, other == null ? List.of(secret) : List.of(secret, other))
                 .addInitiator("shop", URI.create(shop));
     }
 

@@ -10,15 +10,18 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Signs and verifies headers with the secret that all services share, see docs/reference/remote-branches.md. Thread-safe. */
+/** Signs and verifies headers with the secrets that the services share, see docs/reference/remote-branches.md. Thread-safe. */
 final class Signatures {
 
-    private final String keyId;
-    private final byte[] secret;
+    private static final String KEY_ID = "default";
 
-    Signatures(String keyId, byte[] secret) {
-        this.keyId = keyId;
-        this.secret = secret.clone();
+    private final List<SecretKeySpec> keys;
+
+    /** The first secret signs, and all of them verify. A rotation needs two. */
+    Signatures(List<String> secrets) {
+        this.keys = secrets.stream()
+                .map(secret -> new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"))
+                .toList();
     }
 
     /** Value of a header with these fields. */
@@ -28,8 +31,8 @@ final class Signatures {
 
     /** Value of a header whose signature also covers a method and path. */
     String write(String header, String fields, String beside) {
-        String body = "v=1;k=" + keyId + ";" + fields;
-        return body + ";s=" + sign(header, body, beside);
+        String body = "v=1;k=" + KEY_ID + ";" + fields;
+        return body + ";s=" + sign(keys.get(0), header, body, beside);
     }
 
     /**
@@ -48,24 +51,25 @@ final class Signatures {
         if (value.length() > lengthMax) {
             throw new RefusedException(413, header + " is too long");
         }
-        Matcher form = Pattern.compile(
-                        "(?<body>v=1;k=(?<k>[A-Za-z0-9_-]{1,32});" + fields + ");s=(?<s>[A-Za-z0-9_-]{43})")
+        Matcher form = Pattern.compile("(?<body>v=1;k=[A-Za-z0-9_-]{1,32};" + fields + ");s=(?<s>[A-Za-z0-9_-]{43})")
                 .matcher(value);
         if (!form.matches()) {
             throw new RefusedException(400, header + " is malformed");
         }
-        byte[] expected = sign(header, form.group("body"), beside).getBytes(StandardCharsets.US_ASCII);
-        if (!form.group("k").equals(keyId)
-                || !MessageDigest.isEqual(expected, form.group("s").getBytes(StandardCharsets.US_ASCII))) {
+        // Try every key, because the sender can have the same secret under any ID.
+        byte[] signature = form.group("s").getBytes(StandardCharsets.US_ASCII);
+        if (keys.stream()
+                .map(key -> sign(key, header, form.group("body"), beside).getBytes(StandardCharsets.US_ASCII))
+                .noneMatch(expected -> MessageDigest.isEqual(expected, signature))) {
             throw new RefusedException(401, header + " has a wrong signature");
         }
         return form;
     }
 
-    private String sign(String header, String body, String beside) {
+    private static String sign(SecretKeySpec key, String header, String body, String beside) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
+            mac.init(key);
             byte[] text = (header + "\n" + body + "\n" + beside).getBytes(StandardCharsets.US_ASCII);
             return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(text));
         } catch (GeneralSecurityException e) {

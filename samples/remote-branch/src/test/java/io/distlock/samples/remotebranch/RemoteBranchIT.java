@@ -22,7 +22,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -164,7 +163,7 @@ class RemoteBranchIT {
 
     private static InitiatorLog shopLog() {
         String secret = shop.getEnvironment().getRequiredProperty("distlock.txn.http.secret");
-        return new InitiatorLog("shop", uri(""), new Signatures("default", secret.getBytes(StandardCharsets.UTF_8)));
+        return new InitiatorLog("shop", uri(""), new Signatures(List.of(secret)));
     }
 
     private static void prepareOverdue(TransactionId id, String delivery) {

@@ -5,6 +5,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -18,8 +19,8 @@ final class PointsMain {
         database.setUrl(required("POINTS_DATABASE"));
         database.setUser(required("POINTS_DATABASE_USER"));
         database.setPassword(System.getenv("POINTS_DATABASE_PASSWORD"));
-        byte[] secret = required("DISTLOCK_SECRET").getBytes(StandardCharsets.UTF_8);
-        PointsService service = new PointsService(Integer.parseInt(port[0]), database, "default", secret);
+        List<String> secrets = List.of(required("DISTLOCK_SECRET"));
+        PointsService service = new PointsService(Integer.parseInt(port[0]), database, secrets);
         System.out.println(service.port());
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         input.lines().forEach(shop -> {
