@@ -130,10 +130,10 @@ public final class RemoteBranches {
         long arrivedNanos = runtime.nanoTime().getAsLong();
         return coordinators.refusal(context.transaction()).thenApply(refusal -> refusal.<JoinResult>map(
                         JoinResult.Refused::new)
-                .orElseGet(() -> begin(context, arrivedNanos, runtime.keys().respondingTo(contexts))));
+                .orElseGet(() -> begin(context, arrivedNanos)));
     }
 
-    private JoinResult begin(CallContext context, long arrivedNanos, RemoteKeys keys) {
+    private JoinResult begin(CallContext context, long arrivedNanos) {
         String transaction = context.transaction().toString();
         long now = runtime.nanoTime().getAsLong();
         long leftMillis = context.remaining().minusNanos(now - arrivedNanos).toMillis();
@@ -152,7 +152,8 @@ public final class RemoteBranches {
         if (!incomingCalls.begin(work, context.branch(), now)) {
             return new JoinResult.Refused(Refusal.of(Reason.ROLLED_BACK, transaction, context.branch()));
         }
-        return new JoinResult.Joined(new RemoteBranch(work, context, keys, incomingCalls, runtime.nanoTime()));
+        return new JoinResult.Joined(
+                new RemoteBranch(work, context, runtime.keys(), incomingCalls, runtime.nanoTime()));
     }
 
     /**
@@ -250,8 +251,7 @@ public final class RemoteBranches {
         BranchCommand command = ((BranchCommand.Read.Accepted) read).command();
         return orders.carryOut(command).thenApply(outcome -> {
             outcome.contradicting(command.kind()).ifPresent(heuristic -> report(command, heuristic));
-            return new ServeResult.Answered(
-                    outcome.status, outcome.write(runtime.keys().respondingTo(commands), command.nonce()));
+            return new ServeResult.Answered(outcome.status, outcome.write(runtime.keys(), command.nonce()));
         });
     }
 

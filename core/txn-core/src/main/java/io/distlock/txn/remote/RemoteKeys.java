@@ -3,36 +3,27 @@ package io.distlock.txn.remote;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secrets that services share: one signs, all of them verify, whichever ID a message names. To rotate, add the new key everywhere, then
- * let it sign everywhere, then remove the old one.
- *
- * <p>Other implementations may find keys by ID only. If the signing secret has several IDs, a response therefore uses the one in its
- * request, and requests move to the next one when the receiver rejects a signature. Thread-safe.
+ * let it sign everywhere, then remove the old one. Thread-safe.
  */
 public final class RemoteKeys {
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SECRET_BYTES_MIN = 32;
-    private static final int UNAUTHORIZED = 401;
     private static final Pattern KEY_ID = Pattern.compile("[A-Za-z0-9_-]{1,32}");
 
     private final Map<String, SecretKeySpec> keys;
     private final Map<String, Mac> initialized; // only cloned, never used
-    private final List<String> signingIds;
-    private final AtomicReference<String> current;
+    private final String current;
 
     /**
      * Keys by id.
@@ -43,7 +34,7 @@ public final class RemoteKeys {
     public RemoteKeys(String current, Map<String, byte[]> secrets) {
         this.keys = new HashMap<>();
         this.initialized = new ConcurrentHashMap<>();
-        this.current = new AtomicReference<>(current);
+        this.current = current;
         secrets.forEach((id, secret) -> {
             if (!KEY_ID.matcher(id).matches()) {
                 throw new IllegalArgumentException("Id of a key must match " + KEY_ID);
@@ -57,38 +48,10 @@ public final class RemoteKeys {
         if (!keys.containsKey(current)) {
             throw new IllegalArgumentException("There is no key with the id of the one that signs");
         }
-        this.signingIds = secrets.keySet().stream()
-                .filter(id -> Arrays.equals(secrets.get(id), secrets.get(current)))
-                .sorted()
-                .toList();
-    }
-
-    private RemoteKeys(RemoteKeys all, String current) {
-        this.keys = all.keys;
-        this.initialized = all.initialized;
-        this.signingIds = all.signingIds;
-        this.current = new AtomicReference<>(current);
     }
 
     String current() {
-        return Objects.requireNonNull(current.get());
-    }
-
-    /** The keys that sign the response to a request with these header values. */
-    RemoteKeys respondingTo(List<String> request) {
-        return signingIds.stream()
-                .filter(id -> request.stream().anyMatch(value -> SignedHeader.namesKey(value, id)))
-                .findFirst()
-                .map(id -> new RemoteKeys(this, id))
-                .orElse(this);
-    }
-
-    /** Reports the status of the response to a request with this header value. The secret that signs never changes. */
-    void responded(String request, int status) {
-        String id = current();
-        if (status == UNAUTHORIZED && SignedHeader.namesKey(request, id)) {
-            current.compareAndSet(id, signingIds.get((signingIds.indexOf(id) + 1) % signingIds.size()));
-        }
+        return current;
     }
 
     boolean knows(String keyId) {

@@ -138,7 +138,6 @@ public final class RemoteParticipant implements TransactionParticipant {
                         : runtime.nonce());
         String signature = command.write(runtime.keys());
         RemoteCalls.Answer answer = calls.send(target, new RemoteCalls.Order(kind.method, command.path(), signature));
-        runtime.keys().responded(signature, answer.status());
         return BranchOutcome.read(runtime.keys(), answer.outcomes(), command.nonce())
                 .orElseThrow(() -> new IllegalStateException(
                         "Service '%s' responded to %s of branch %s with %d and no outcome. Check that distlock.txn.http.targets.%1$s.url includes its context path, and that both services have the same secret"

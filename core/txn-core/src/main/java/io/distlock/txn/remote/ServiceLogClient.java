@@ -145,7 +145,6 @@ public final class ServiceLogClient implements ForeignLogs {
         String line = method + " " + path;
         RemoteCalls.Order request = signed(service, method, path, nonce);
         return requests.send(service, request).thenApply(response -> {
-            runtime.keys().responded(request.command(), response.status());
             LogAnswer answer = LogAnswer.read(runtime.keys(), response.outcomes(), nonce, line)
                     .orElseThrow(() -> unverified(service, response.status()));
             ownersByPrefix.putIfAbsent(ServiceLogIds.prefixIn(answer.log()), service);

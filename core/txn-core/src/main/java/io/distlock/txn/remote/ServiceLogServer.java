@@ -105,8 +105,7 @@ public final class ServiceLogServer {
                 .thenCompose(mine -> mine.log().startsWith(prefix)
                         ? execute(request, mine)
                                 .<ServeResult>thenApply(answer -> new ServeResult.Answered(
-                                        answer.kind().status(),
-                                        answer.write(runtime.keys().respondingTo(commands), nonce, line)))
+                                        answer.kind().status(), answer.write(runtime.keys(), nonce, line)))
                         : refused(Refusal.of(Reason.NO_SERVICE_LOG)))
                 .exceptionally(failure -> unavailable(request, line, failure));
     }

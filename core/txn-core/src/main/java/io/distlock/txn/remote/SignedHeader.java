@@ -109,11 +109,6 @@ enum SignedHeader {
         return new Read.Verified(fields);
     }
 
-    /** Whether a value of any kind has this key ID. Verifies nothing. */
-    static boolean namesKey(String value, String keyId) {
-        return value.startsWith("v=1;k=" + keyId + ";");
-    }
-
     /** The name of the header is signed too, so that one kind does not pass for another. */
     private String signed(String body, String beside) {
         return header + "\n" + body + "\n" + beside;

@@ -26,8 +26,6 @@ public record HttpBranchSettings(
         RemoteKeys keys, Map<String, RemoteKeys> keysOf, RemoteOptions options, HttpTargets targets) {
 
     private static final String ONLY_KEY = "default";
-    private static final String OLD_KEY = "old";
-    private static final String NEW_KEY = "new";
     private static final String BASE64 = "base64:";
     private static final String PREFIX = "distlock.txn.http.";
 
@@ -38,13 +36,12 @@ public record HttpBranchSettings(
     static HttpBranchSettings of(HttpBranchProperties properties, @Nullable String application) {
         Map<String, byte[]> secrets = secrets(properties);
         String signing = signing(properties, secrets);
-        String sending = sendingId(signing, secrets);
         Map<String, RemoteKeys> keysOf = new HashMap<>();
         properties
                 .targets()
                 .forEach((name, target) -> keysOf.put(
                         name,
-                        keys(text(target.keyId()).orElse(sending), "targets.%s.key-id".formatted(name), secrets)));
+                        keys(text(target.keyId()).orElse(signing), "targets.%s.key-id".formatted(name), secrets)));
         HttpTargets targets = new HttpTargets(properties.targets().entrySet().stream()
                 .map(entry -> HttpTarget.of(entry.getKey(), entry.getValue()))
                 .toList());
@@ -122,20 +119,6 @@ public record HttpBranchSettings(
             }
             return secrets.keySet().iterator().next();
         });
-    }
-
-    /**
-     * The first step of a rotation renames the single secret to {@code old} and adds {@code new}. Instances of earlier versions find keys
-     * by ID only and may still have the single secret, so this adds its ID as an alias and starts with that. {@link RemoteKeys} switches to
-     * the configured ID for a service that rejects the alias.
-     */
-    private static String sendingId(String signing, Map<String, byte[]> secrets) {
-        byte[] old = secrets.get(OLD_KEY);
-        if (old == null || !signing.equals(OLD_KEY) || !secrets.containsKey(NEW_KEY) || secrets.containsKey(ONLY_KEY)) {
-            return signing;
-        }
-        secrets.put(ONLY_KEY, old);
-        return ONLY_KEY;
     }
 
     private static RemoteKeys keys(String signing, String property, Map<String, byte[]> secrets) {

@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.BranchId;
@@ -53,8 +52,7 @@ class SecretRotationTests {
         SIGN_WITH_NEW("keys.old=" + FIRST, "keys.new=" + SECOND, "signing-key=new"),
         REMOVE_OLD("keys.new=" + SECOND, "signing-key=new"),
         NEXT_ROTATION("keys.old=" + SECOND, "keys.new=" + THIRD, "signing-key=old"),
-        SINGLE_SECRET_AGAIN("secret=" + SECOND),
-        ONLY_OLD("keys.old=" + FIRST);
+        SINGLE_SECRET_AGAIN("secret=" + SECOND);
 
         private final String settings;
 
@@ -85,22 +83,16 @@ class SecretRotationTests {
                         .returns(401, RemoteCalls.Answer::status));
     }
 
-    /** Earlier versions and other implementations find a key by its ID only, and a single secret has the ID "default". */
-    @Test
-    void firstStepSignsRequestsForServicesWithASingleSecret() {
-        order(Step.ADD_NEW, command -> new RemoteCalls.Answer(401, List.of()))
-                .run(order -> assertThat(call(order, begin(order)).context()).contains(";k=default;"));
-    }
-
-    @Test
-    void keyNamedOldKeepsItsIdOutsideARotation() {
-        order(Step.ONLY_OLD, command -> new RemoteCalls.Answer(401, List.of()))
-                .run(order -> assertThat(call(order, begin(order)).context()).contains(";k=old;"));
+    @ParameterizedTest
+    @CsvSource({"SINGLE_SECRET, default", "ADD_NEW, old", "SIGN_WITH_NEW, new"})
+    void requestNamesTheSigningKey(Step step, String id) {
+        order(step, command -> new RemoteCalls.Answer(401, List.of()))
+                .run(order -> assertThat(call(order, begin(order)).context()).contains(";k=%s;".formatted(id)));
     }
 
     @ParameterizedTest
-    @CsvSource({"default", "old"})
-    void firstStepRespondsWithTheKeyIdOfTheRequest(String id) {
+    @CsvSource({"default", "old", "new"})
+    void secretVerifiesUnderAnyIdAndTheResponseNamesTheSigningKey(String id) {
         service("stock", Step.ADD_NEW).run(stock -> {
             ServiceBranches branches = stock.getBean(ServiceBranches.class);
             String context = Signer.sign(
@@ -109,25 +101,13 @@ class SecretRotationTests {
                             .formatted(id, begin(stock).id(), Instant.now().toEpochMilli(), 1),
                     "");
 
-            assertThat(branches.handle(List.of(context), () -> true).vote().orElseThrow())
-                    .contains(";k=%s;".formatted(id));
-            assertThat(branches.execute(status(id)).outcomes().get(0)).contains(";k=%s;".formatted(id));
+            assertThat(handle(branches, context).vote().orElseThrow()).contains(";k=old;");
+            assertThat(branches.execute(status(id)).outcomes().get(0)).contains(";k=old;");
         });
     }
 
-    @Test
-    void firstStepUsesTheConfiguredIdOnceAServiceRejectsTheOther() {
-        order(
-                        Step.ADD_NEW,
-                        command -> new RemoteCalls.Answer(command.command().contains(";k=old;") ? 503 : 401, List.of()))
-                .run(order -> {
-                    for (int i = 0; i < 2; i++) {
-                        assertThatIllegalStateException()
-                                .isThrownBy(() -> stockOf(order).status(BRANCH));
-                    }
-
-                    assertThat(call(order, begin(order)).context()).contains(";k=old;");
-                });
+    private static ServiceBranches.Handled handle(ServiceBranches branches, String context) {
+        return branches.handle("reserve", List.of(context), List.of(), () -> true);
     }
 
     private void assertCalls(Step caller, Step callee) {
@@ -137,8 +117,7 @@ class SecretRotationTests {
                 Transaction transaction = begin(order);
                 BranchCall call = call(order, transaction);
 
-                ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
-                                () -> branches.handle(List.of(call.context()), () -> true))
+                ServiceBranches.Handled handled = CompletableFuture.supplyAsync(() -> handle(branches, call.context()))
                         .get();
                 call.responded(200, handled.vote().stream().toList(), List.of());
 
