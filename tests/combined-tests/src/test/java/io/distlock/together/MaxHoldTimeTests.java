@@ -212,12 +212,19 @@ class MaxHoldTimeTests {
             ServiceBranches branches = context.getBean(ServiceBranches.class);
 
             context.getBean(TransactionCoordinator.class).execute(ORDER, () -> {
-                OutgoingBranch call = branches.open("shop", false).orElseThrow();
-                ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
-                                () -> branches.handle(List.of(call.context()), () -> sell(context)))
+                OutgoingBranch call = branches.open("shop", "sell", false).orElseThrow();
+                ServiceBranches.Handled handled = CompletableFuture.supplyAsync(() -> branches.handle(
+                                "sell",
+                                List.of(call.context()),
+                                call.writes().stream().toList(),
+                                () -> sell(context)))
                         .join();
                 assertThat(handled.failure()).isEmpty();
-                call.responded(true, handled.vote().stream().toList());
+                call.responded(
+                        true,
+                        "OK",
+                        handled.vote().stream().toList(),
+                        handled.writes().stream().toList());
                 waitLong();
                 return true;
             });

@@ -58,7 +58,7 @@ class ReleasedNamesTests {
                     orders.order();
                     orders.count();
                     assertThat(context.getBean(ServiceBranches.class)
-                                    .handle(List.of("malformed"), () -> true)
+                                    .handle("any", List.of("malformed"), List.of(), () -> true)
                                     .vote())
                             .isEmpty();
 
@@ -128,11 +128,18 @@ class ReleasedNamesTests {
         @DistributedLock("orders")
         @DistributedTransaction("order")
         public void order() {
-            OutgoingBranch call = branches.open("shop", false).orElseThrow();
-            ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
-                            () -> branches.handle(List.of(call.context()), this::announce))
+            OutgoingBranch call = branches.open("shop", "announce", false).orElseThrow();
+            ServiceBranches.Handled handled = CompletableFuture.supplyAsync(() -> branches.handle(
+                            "announce",
+                            List.of(call.context()),
+                            call.writes().stream().toList(),
+                            this::announce))
                     .join();
-            call.responded(handled.failure().isEmpty(), handled.vote().stream().toList());
+            call.responded(
+                    handled.failure().isEmpty(),
+                    "done",
+                    handled.vote().stream().toList(),
+                    handled.writes().stream().toList());
         }
 
         private boolean announce() {

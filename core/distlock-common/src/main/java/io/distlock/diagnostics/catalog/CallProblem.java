@@ -224,15 +224,15 @@ public enum CallProblem implements Problem {
             "Create those channels again, or restart the application before the certificates expire."),
 
     /**
-     * A caller that does not describe its writes calls one service several times. The calls do not see each other's writes, and cannot change
-     * the same rows.
+     * A transaction calls one service several times, and a call lacks the header {@code Distlock-Writes}, so dependent calls cannot be
+     * detected. The calls do not see each other's writes, and cannot change the same rows.
      */
-    REPEATED_BY_OLDER_RELEASE(
-            "calls.repeated-by-older-release",
+    UNDECLARED_WRITES(
+            "calls.undeclared-writes",
             WARN,
             "Transaction %s calls this service more than once. Each call is a separate XA branch in '%s': it does not see the writes of"
                     + " the others and cannot change the same rows.",
-            "Combine calls that depend on each other"),
+            "Combine calls that depend on each other, and let callers and proxies pass on the header Distlock-Writes."),
 
     /**
      * Earlier calls of the same transaction hold all connections of a pool, because their database keeps a prepared branch on its connection.

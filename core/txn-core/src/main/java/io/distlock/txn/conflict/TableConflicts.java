@@ -94,7 +94,7 @@ public final class TableConflicts {
         }
         if (written.isEmpty()) {
             return undetermined(
-                    "the earlier work ran a procedure or other SQL that is not analyzed, used the driver's API or very many tables, or passed through an older release");
+                    "the earlier work ran a procedure or other SQL that is not analyzed, used the driver's API or very many tables, or a caller did not pass on its tables");
         }
         Optional<String> obvious = shared(used, written.get());
         if (obvious.isPresent() || written.get().isEmpty()) {

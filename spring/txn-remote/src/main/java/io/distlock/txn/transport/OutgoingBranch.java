@@ -14,9 +14,7 @@ public interface OutgoingBranch {
     String context();
 
     /** A second value to send with the request, by which the service detects a call that cannot see earlier writes. */
-    default Optional<String> writes() {
-        return Optional.empty();
-    }
+    Optional<String> writes();
 
     /** How long to wait for the response; never longer than the transaction has left. */
     Duration timeout();
@@ -25,19 +23,11 @@ public interface OutgoingBranch {
      * Reports a response.
      *
      * @param successful false for an error response
-     * @param votes all vote values of the response; the branch fails unless there is exactly one, with a valid signature
-     */
-    void responded(boolean successful, List<String> votes);
-
-    /**
-     * Reports a response with details.
-     *
      * @param status the status in the transport's terms, for messages
+     * @param votes all vote values of the response; the branch fails unless there is exactly one, with a valid signature
      * @param writes all values of {@link ServiceBranches.Handled#writes} in the response
      */
-    default void responded(boolean successful, String status, List<String> votes, List<String> writes) {
-        responded(successful, votes);
-    }
+    void responded(boolean successful, String status, List<String> votes, List<String> writes);
 
     /** Reports that there is no response. The branch rolls back, even if the service processed the request. */
     void failed(Throwable cause);

@@ -426,7 +426,7 @@ abstract class AloneAndAsBranchContract {
 
         cluster.awaitNothingPrepared();
         assertThat(skus).extracting(AloneAndAsBranchContract::free).containsOnly(99);
-        assertThat(output).doesNotContain("independentCalls", CallProblem.REPEATED_BY_OLDER_RELEASE.tag());
+        assertThat(output).doesNotContain("independentCalls", CallProblem.UNDECLARED_WRITES.tag());
     }
 
     @Test
@@ -496,26 +496,27 @@ abstract class AloneAndAsBranchContract {
 
         cluster.awaitNothingPrepared();
         assertThat(free(sku)).isEqualTo(99);
-        assertThat(output).doesNotContain("independentCalls", CallProblem.REPEATED_BY_OLDER_RELEASE.tag());
+        assertThat(output).doesNotContain("independentCalls", CallProblem.UNDECLARED_WRITES.tag());
     }
 
     @Test
     void callerThatDescribesNoWritesIsNotRejected(CapturedOutput output) throws Exception {
         String sku = item();
-        RestClient older = client.mutate()
+        RestClient undeclaring = client.mutate()
                 .requestInterceptor((request, body, execution) -> {
                     request.getHeaders().remove(RemoteHeaders.WRITES);
                     return execution.execute(request, body);
                 })
                 .build();
 
-        Cluster.inTransaction(order, () -> Stream.of("locked", "read").forEach(handler -> older.post()
+        Cluster.inTransaction(order, () -> Stream.of("locked", "read").forEach(handler -> undeclaring
+                .post()
                 .uri("/{handler}?sku={sku}", handler, sku)
                 .retrieve()
                 .toBodilessEntity()));
 
         assertThat(effects(sku)).containsExactly("read 100");
-        assertThat(output).containsPattern("WARN.*" + Pattern.quote(CallProblem.REPEATED_BY_OLDER_RELEASE.tag()));
+        assertThat(output).containsPattern("WARN.*" + Pattern.quote(CallProblem.UNDECLARED_WRITES.tag()));
     }
 
     @Test

@@ -133,10 +133,12 @@ class DifferingInstancesIT {
             throws Exception {
         commandsGoTo = Cluster.address(commanded);
         Cluster.inTransaction(order, () -> {
-            OutgoingBranch call =
-                    order.getBean(ServiceBranches.class).open("stock", false).orElseThrow();
+            OutgoingBranch call = order.getBean(ServiceBranches.class)
+                    .open("stock", "POST /calls", false)
+                    .orElseThrow();
             call.responded(
                     true,
+                    "200",
                     RestClient.create()
                             .post()
                             .uri(Cluster.address(called) + "/calls/" + id)
@@ -144,7 +146,8 @@ class DifferingInstancesIT {
                             .retrieve()
                             .toBodilessEntity()
                             .getHeaders()
-                            .getOrEmpty(RemoteHeaders.ANSWER));
+                            .getOrEmpty(RemoteHeaders.ANSWER),
+                    List.of());
             transaction = order.getBean(TransactionCoordinator.class)
                     .current()
                     .orElseThrow()

@@ -213,15 +213,16 @@ class RotatingCommandsIT {
     private static void call(ApplicationContext caller, List<String> route, String id, String extra) {
         String service = route.get(0);
         String rest = String.join(",", route.subList(1, route.size()));
-        OutgoingBranch call =
-                caller.getBean(ServiceBranches.class).open(service, false).orElseThrow();
+        OutgoingBranch call = caller.getBean(ServiceBranches.class)
+                .open(service, "POST /calls", false)
+                .orElseThrow();
         ResponseEntity<Void> response = RestClient.create()
                 .post()
                 .uri(instances.get(service).voter() + "/calls/{id}/{extra}?route={rest}", id, extra, rest)
                 .header(RemoteHeaders.CONTEXT, call.context())
                 .retrieve()
                 .toBodilessEntity();
-        call.responded(true, response.getHeaders().getOrEmpty(RemoteHeaders.ANSWER));
+        call.responded(true, "200", response.getHeaders().getOrEmpty(RemoteHeaders.ANSWER), List.of());
     }
 
     @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)

@@ -43,7 +43,7 @@ class ShutdownIT {
             assertThatIllegalStateException()
                     .isThrownBy(() -> Cluster.inTransaction(order, () -> {
                         OutgoingBranch call = order.getBean(ServiceBranches.class)
-                                .open("stock", false)
+                                .open("stock", "POST /calls", false)
                                 .orElseThrow();
                         RestClient.create()
                                 .post()

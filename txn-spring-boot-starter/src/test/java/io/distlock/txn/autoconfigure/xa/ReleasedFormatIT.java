@@ -122,13 +122,13 @@ class ReleasedFormatIT {
         ServiceBranches branches = context.getBean(ServiceBranches.class);
         context.getBean(TransactionCoordinator.class)
                 .execute(TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT), () -> {
-                    OutgoingBranch call =
-                            branches.open(ServiceDatabase.SERVICE, false).orElseThrow();
+                    OutgoingBranch call = branches.open(ServiceDatabase.SERVICE, "order", false)
+                            .orElseThrow();
                     ServiceBranches.Handled handled = CompletableFuture.supplyAsync(
-                                    () -> branches.handle(List.of(call.context()), handler))
+                                    () -> branches.handle("order", List.of(call.context()), List.of(), handler))
                             .join();
                     assertThat(handled.failure()).isEmpty();
-                    call.responded(true, handled.vote().stream().toList());
+                    call.responded(true, "OK", handled.vote().stream().toList(), List.of());
                     return true;
                 });
     }

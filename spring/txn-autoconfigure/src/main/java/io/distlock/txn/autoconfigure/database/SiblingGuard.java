@@ -65,8 +65,7 @@ public final class SiblingGuard implements JoinedResource {
         lockWaits.get().limit(LOCK_WAIT);
         lockWaits.get().follows(siblings);
         if (!call.knowsEarlierWrites()) {
-            current.problems()
-                    .reportAtCommit(CallProblem.REPEATED_BY_OLDER_RELEASE, new Detail(call.id()), resource.name());
+            current.problems().reportAtCommit(CallProblem.UNDECLARED_WRITES, new Detail(call.id()), resource.name());
         }
     }
 

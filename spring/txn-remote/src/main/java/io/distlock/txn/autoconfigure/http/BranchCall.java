@@ -97,11 +97,6 @@ public final class BranchCall implements OutgoingBranch {
     }
 
     @Override
-    public void responded(boolean successful, List<String> votes) {
-        responded(successful, successful ? "successfully" : "an error", votes, List.of());
-    }
-
-    @Override
     public void responded(boolean successful, String status, List<String> votes, List<String> writes) {
         responded(successful ? OK : SERVER_ERROR, status, votes, writes);
     }
@@ -130,7 +125,7 @@ public final class BranchCall implements OutgoingBranch {
             return;
         }
         support.voted();
-        if (status >= ERROR) { // earlier releases do not describe their failure
+        if (status >= ERROR) { // a service need not describe its failure
             TransactionDetails.of(transaction)
                     .callFailed(new Failure(target.name(), request.description(), "It returned " + statusText));
         }

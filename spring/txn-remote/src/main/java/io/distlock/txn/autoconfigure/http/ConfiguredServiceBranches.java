@@ -18,18 +18,8 @@ import java.util.concurrent.Callable;
 record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming) implements ServiceBranches {
 
     @Override
-    public Optional<OutgoingBranch> open(String service, boolean safe) {
-        return open(service, "an RPC call", safe);
-    }
-
-    @Override
     public Optional<OutgoingBranch> open(String service, String method, boolean safe) {
         return caller.open(service, method, safe).map(OutgoingBranch.class::cast);
-    }
-
-    @Override
-    public Handled handle(List<String> contexts, Callable<Boolean> handler) {
-        return handle("", contexts, List.of(), handler);
     }
 
     @Override
@@ -38,12 +28,13 @@ record ConfiguredServiceBranches(BranchCaller caller, IncomingBranches incoming)
         try {
             result = Waits.join(incoming.join(contexts));
         } catch (IllegalStateException stopped) {
-            return new Handled(Optional.empty(), Optional.of(stopped));
+            return new Handled(Optional.empty(), Optional.of(stopped), Optional.empty());
         }
         if (result instanceof JoinResult.Refused refused) {
             return new Handled(
                     Optional.empty(),
-                    Optional.of(new RemoteCallException(refused.refusal().message())));
+                    Optional.of(new RemoteCallException(refused.refusal().message())),
+                    Optional.empty());
         }
         IncomingBranches.Done done = incoming.perform(
                 ((JoinResult.Joined) result).branch(),

@@ -62,8 +62,8 @@ public record HttpBranchProperties(
     }
 
     /**
-     * Returns one target for all spellings of a name. Earlier versions accept only their own spelling, so this keeps the one that calls
-     * have always used: that of the section with the URL, or else the listed one.
+     * Returns one target for all spellings of a name. Decisions store the spelling, so the choice is fixed: that of the section with the
+     * URL, or else the listed one.
      */
     private static Map<String, Target> merge(List<String> services, Map<String, Target> sections) {
         Map<String, Target> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
