@@ -186,7 +186,6 @@
                 <param>io.distlock.txn.remote.CommitHandler</param>
                 <param>io.distlock.txn.remote.CommitWitnesses</param>
                 <param>io.distlock.txn.remote.CommitWitnesses$*</param>
-                <param>io.distlock.txn.remote.EarlierVotes</param>
                 <param>io.distlock.txn.remote.StoreCheckHandler</param>
                 <param>io.distlock.txn.recovery.DecisionRecovery</param>
                 <param>io.distlock.txn.recovery.DecisionRecovery$*</param>

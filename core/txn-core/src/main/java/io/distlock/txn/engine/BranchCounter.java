@@ -8,8 +8,8 @@ import java.util.BitSet;
 /**
  * Numbers and counts the branches that a transaction opens in one process. Guarded by that transaction.
  *
- * <p>A call that only read releases its number, because longer numbers would reduce the possible depth of calls. Reuse is safe with
- * services of any release: they detect replays by nonce, no command is sent for such a call, and COMMIT lists deliveries rather than calls.
+ * <p>A call that only read releases its number, because longer numbers would reduce the possible depth of calls. Reuse is safe:
+ * services detect replays by nonce, no command is sent for such a call, and COMMIT lists deliveries rather than calls.
  * A duplicate delivery of the earlier call is therefore unlisted, and rolls back like a duplicate of the later one.
  *
  * <p>Compensation runs in reverse order of numbers, so a new number exceeds all others except those of calls still in progress.

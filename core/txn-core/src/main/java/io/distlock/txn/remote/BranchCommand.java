@@ -46,8 +46,8 @@ record BranchCommand(
     private static final Pattern PATH =
             Pattern.compile(BASE + "(?<tx>[0-9a-f-]{35,50})/(?<br>[0-9.]{1,32})(?<end>/commit|/rollback)?");
 
-    /** Ends the nonce of an initiator that accepts {@code unconfirmed}. No encoding of 16 bytes ends with an underscore. */
-    private static final Pattern COUNT = Pattern.compile(".*(?:(?<count>[0-9]{2})|--)_");
+    /** Ends the nonce of a COMMIT whose vote has a count. No encoding of 16 bytes ends with an underscore. */
+    private static final Pattern COUNT = Pattern.compile(".*(?!00)(?<count>[0-9]{2})_");
 
     /** Marks the nonce of a COMMIT with the {@linkplain VoteCounts count of its vote}. */
     static String markedWithCount(String nonce, Optional<Integer> count) {
@@ -68,14 +68,10 @@ record BranchCommand(
                 .toList();
     }
 
-    boolean acceptsUnconfirmed() {
-        return COUNT.matcher(nonce).matches();
-    }
-
-    /** Returns how many branches the vote covers: zero if an earlier release took part, and empty if the initiator no longer knows. */
+    /** Returns how many branches the vote covers; empty if the vote had no count, or the sender does not know it. */
     Optional<Integer> count() {
         Matcher mark = COUNT.matcher(nonce);
-        return mark.matches() ? Optional.ofNullable(mark.group("count")).map(Integer::valueOf) : Optional.of(0);
+        return mark.matches() ? Optional.of(Integer.valueOf(mark.group("count"))) : Optional.empty();
     }
 
     String path() {

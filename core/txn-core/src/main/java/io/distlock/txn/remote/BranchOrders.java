@@ -22,9 +22,9 @@ final class BranchOrders {
 
     BranchOrders(BranchCalls calls, IncomingCalls incomingCalls, LongSupplier nanoTime) {
         StoreVisits visits = new StoreVisits(calls, incomingCalls);
-        UnwitnessedCommits unwitnessed = new UnwitnessedCommits(calls, nanoTime);
-        this.commits = new CommitHandler(calls, incomingCalls, visits, unwitnessed);
-        this.storeChecks = new StoreCheckHandler(calls, visits, unwitnessed);
+        MissingStores missingStores = new MissingStores(calls, nanoTime);
+        this.commits = new CommitHandler(calls, incomingCalls, visits, missingStores);
+        this.storeChecks = new StoreCheckHandler(calls, visits, missingStores);
         this.rollbacks = new RollbackHandler(calls, incomingCalls, visits, nanoTime);
         this.statuses = new StatusHandler(calls, incomingCalls, visits);
     }

@@ -35,7 +35,7 @@ record CallAnswer(String nonce, List<VotedBranch> votes) {
         String branches = votes.stream()
                 .map(voted -> voted.branch().branch() + "@"
                         + RemoteParticipant.targetOf(voted.branch().participant()) + "=" + letter(voted.vote())
-                        + (voted.count() > 0 && CallContext.acceptsCounts(nonce) ? voted.count() : ""))
+                        + (voted.count() > 0 ? voted.count() : ""))
                 .collect(Collectors.joining("+"));
         return SignedHeader.ANSWER.write(keys, "n=" + nonce + ";b=" + branches, "");
     }

@@ -17,40 +17,24 @@ import java.time.Instant;
 record CallContext(
         TransactionId transaction, String branch, String audience, Instant issuedAt, Duration remaining, String nonce) {
 
-    /** No encoding of 16 bytes ends with it, and earlier versions do not interpret a nonce. */
+    /** Ends the nonce of the first call to a service. No encoding of 16 bytes ends with it. */
     private static final String FIRST = "_";
 
-    /** Ends the nonce of a caller that accepts a store check. As with {@link #FIRST}, no earlier version can send it. */
+    /** Ends the nonce of a caller that accepts a store check. No encoding of 16 bytes ends with it. */
     private static final String ACCEPTS_STORE_CHECK = "-";
 
-    /** Starts the nonce of a caller that counts only prepared votes toward its limit of branches. */
-    private static final String COUNTS_PREPARED = "__";
-
-    /** Starts the nonce of a caller that also accepts a branch count in each vote. It is long, because earlier callers choose it at random. */
-    private static final String ACCEPTS_COUNTS = COUNTS_PREPARED + "counts";
-
-    /** An earlier caller counts the extra vote of a fingerprint as a branch, so it receives at most four. */
-    private static final int EARLY_CALL_MAX = 7;
+    /** Starts every nonce. The protocol allows a callee to omit counts and the names of stores without it. */
+    private static final String ACCEPTS_COUNTS = "__counts";
 
     static String markedAsAcceptingCounts(String nonce) {
         return ACCEPTS_COUNTS + nonce.substring(ACCEPTS_COUNTS.length());
-    }
-
-    static boolean acceptsCounts(String nonce) {
-        return nonce.startsWith(ACCEPTS_COUNTS);
-    }
-
-    /** Whether the caller has room for the votes that name the called service's stores. An earlier caller gets them only for several stores. */
-    boolean hasRoomForStores(boolean areSeveral) {
-        return nonce.startsWith(COUNTS_PREPARED)
-                || (areSeveral && Integer.parseInt(branch.substring(branch.lastIndexOf('.') + 1)) <= EARLY_CALL_MAX);
     }
 
     static String markedAsAcceptingStoreCheck(String nonce) {
         return nonce.substring(0, nonce.length() - 1) + ACCEPTS_STORE_CHECK;
     }
 
-    /** Whether the response may include a {@link io.distlock.txn.engine.StoreCheck}, which earlier versions reject. */
+    /** Whether the response may include a {@link io.distlock.txn.engine.StoreCheck}. */
     boolean acceptsStoreCheck() {
         return nonce.endsWith(ACCEPTS_STORE_CHECK);
     }

@@ -28,14 +28,14 @@ final class CommitHandler {
     private final BranchCalls calls;
     private final IncomingCalls incomingCalls;
     private final StoreVisits visits;
-    private final UnwitnessedCommits unwitnessed;
+    private final MissingStores missingStores;
     private final CommitWitnesses witnesses = new CommitWitnesses();
 
-    CommitHandler(BranchCalls calls, IncomingCalls incomingCalls, StoreVisits visits, UnwitnessedCommits unwitnessed) {
+    CommitHandler(BranchCalls calls, IncomingCalls incomingCalls, StoreVisits visits, MissingStores missingStores) {
         this.calls = calls;
         this.incomingCalls = incomingCalls;
         this.visits = visits;
-        this.unwitnessed = unwitnessed;
+        this.missingStores = missingStores;
     }
 
     /** The voter commits the branches that it remembers. Other instances, and retries, list them in the stores. */
@@ -45,7 +45,7 @@ final class CommitHandler {
         }
         List<BranchId> preparedHere = incomingCalls.takeForCommit(command.transaction(), command.branch());
         if (preparedHere.isEmpty()) {
-            command.count().filter(count -> count > 0).ifPresent(count -> witnesses.expect(command, count));
+            command.count().ifPresent(count -> witnesses.expect(command, count));
             return commitListed(command);
         }
         witnesses.expect(command, preparedHere.size());
@@ -150,13 +150,10 @@ final class CommitHandler {
         if (visible != BranchOutcome.COMMITTED) {
             return visible == BranchOutcome.ROLLED_BACK && isMissing ? BranchOutcome.MIXED : visible;
         }
-        if (witnesses.areComplete(command) || (!isMissing && EarlierVotes.confirm(command, witnesses, visited.get()))) {
+        if (witnesses.areComplete(command)) {
             return BranchOutcome.COMMITTED;
         }
-        Stores stores = visited.get();
-        return lacksStore(command, stores)
-                ? unwitnessed.withoutItsStores(command)
-                : unwitnessed.withItsStores(command, stores);
+        return lacksStore(command, visited.get()) ? missingStores.respondTo(command) : BranchOutcome.UNCONFIRMED;
     }
 
     /** Identities can be outdated. An instance that found a branch has the only store of its vote. */

@@ -57,14 +57,6 @@ public final class OutgoingCall {
      * The service responded. The branch fails unless the response has a valid vote.
      *
      * @param answers all values of the header {@link RemoteHeaders#ANSWER}
-     */
-    public void answered(List<String> answers) {
-        answered(answers, List.of(), () -> "it responded");
-    }
-
-    /**
-     * As {@link #answered(List)}, with details.
-     *
      * @param writes all values of the header {@link RemoteHeaders#WRITES}
      * @param exchange describes the request and its status for a failure, as in {@code POST /stock returned 409}
      */

@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
  * OutgoingCall call = calls.open(transaction, "inventory");
  * try {
  *     Response response = client.send(request.header(RemoteHeaders.CONTEXT, call.header()));
- *     call.answered(response.headers(RemoteHeaders.ANSWER));
+ *     call.answered(response.headers(RemoteHeaders.ANSWER), response.headers(RemoteHeaders.WRITES), response::toString);
  * } catch (IOException e) {
  *     call.failed(e);
  * }

@@ -79,12 +79,11 @@ public final class RemoteBranch {
                 : handler.substring(0, Math.min(handler.length(), NAME_LENGTH_MAX));
     }
 
-    /** Value of the header {@link RemoteHeaders#WRITES} for the response, after {@link #finish}. */
-    public Optional<String> writesHeader() {
-        return writesHeader("");
-    }
-
-    /** As {@link #writesHeader()}, with a cause that the callers may see; empty if the call succeeded. */
+    /**
+     * Value of the header {@link RemoteHeaders#WRITES} for the response, after {@link #finish}.
+     *
+     * @param cause of a failure, which the callers may see; empty if the call succeeded
+     */
     public Optional<String> writesHeader(String cause) {
         Optional<Failure> failure = cause.isEmpty()
                 ? Optional.empty()

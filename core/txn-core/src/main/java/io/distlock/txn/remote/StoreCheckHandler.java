@@ -11,14 +11,14 @@ import java.util.concurrent.CompletionStage;
  * Responds to the COMMIT of a {@link StoreCheck}. Thread-safe.
  *
  * <p>It may acknowledge from absence and a fingerprint, because a check has no work. The decision also lists the delivery, whose vote counts
- * all its branches and needs a witness for each. A check can therefore only delay the deletion. If an {@linkplain EarlierVotes earlier release}
- * has dropped the count, the check is all that protects further stores, and a copy or a voter whose address has moved can satisfy it.
+ * all its branches and needs a witness for each. A check can therefore only delay the deletion. Without a count, it also waits
+ * while the call has a prepared branch in its stores.
  */
-record StoreCheckHandler(BranchCalls calls, StoreVisits visits, UnwitnessedCommits unwitnessed) {
+record StoreCheckHandler(BranchCalls calls, StoreVisits visits, MissingStores missingStores) {
 
     /** A store check does not identify the delivery that commits. It therefore only waits for that delivery's command, or for recovery. */
     CompletionStage<BranchOutcome> check(BranchCommand command, String call) {
-        if (!EarlierVotes.needCheck(command) && !visits.lacksStoreOfSum(command, Stores.of(calls))) {
+        if (command.count().isPresent() && !visits.lacksStoreOfSum(command, Stores.of(calls))) {
             return completedFuture(BranchOutcome.COMMITTED);
         }
         return visits.below(command, call, branches -> BranchResults.all(branches, calls::status))
@@ -30,7 +30,7 @@ record StoreCheckHandler(BranchCalls calls, StoreVisits visits, UnwitnessedCommi
                     }
                     Stores visited = visits.visited(done);
                     return visits.lacksStoreOfSum(command, visited)
-                            ? unwitnessed.withoutItsStores(command)
+                            ? missingStores.respondTo(command)
                             : BranchOutcome.COMMITTED;
                 });
     }

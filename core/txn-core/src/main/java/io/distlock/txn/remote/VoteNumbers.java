@@ -54,7 +54,7 @@ final class VoteNumbers {
         Optional<Store> store = stores.all().stream()
                 .filter(each -> each.participants().contains(participant))
                 .findFirst();
-        if (store.isEmpty() || !context.hasRoomForStores(stores.areSeveral())) {
+        if (store.isEmpty()) {
             return delivery;
         }
         if (!chosen.containsKey(store.get())) {

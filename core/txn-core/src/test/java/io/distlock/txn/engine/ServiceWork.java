@@ -91,7 +91,7 @@ final class ServiceWork {
                 .whenComplete((answers, failure) -> world.guarded(() -> {
                     if (failure == null) {
                         remote.history().heard(call.branch(), answers);
-                        call.answered(answers);
+                        call.answered(answers, List.of(), () -> "it responded");
                         if (remote.bug() == RemoteBug.ONE_WITNESS_FOR_ALL) {
                             MiscountedVotes.countOne(calls.counts(), transaction, answers);
                         }

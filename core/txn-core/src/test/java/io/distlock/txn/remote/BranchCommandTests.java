@@ -12,10 +12,13 @@ import io.distlock.txn.spi.BranchStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -76,6 +79,15 @@ class BranchCommandTests {
         } finally {
             Locale.setDefault(usual);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AA01_, 1", "A0064_, 64", "A1000_,", "AA--_,", "AA02A,"})
+    void countIsReadFromTheEndOfTheNonce(String end, @Nullable Integer count) {
+        String nonce = "A".repeat(22 - end.length()) + end;
+
+        assertThat(new BranchCommand(Kind.COMMIT, ID, "2.0000001", "inventory", services.clocks.wall, nonce).count())
+                .isEqualTo(Optional.ofNullable(count));
     }
 
     @Test
@@ -166,7 +178,7 @@ class BranchCommandTests {
     }
 
     private BranchCommand command(Kind kind, String branch, String audience) {
-        return new BranchCommand(kind, ID, branch, audience, services.clocks.wall, "AAECAwQFBgcICQoLDA0ODw");
+        return new BranchCommand(kind, ID, branch, audience, services.clocks.wall, Services.nonce(kind, 1));
     }
 
     private BranchOutcome outcome(BranchCommand command) {

@@ -44,6 +44,9 @@ class BranchOrdersTests {
     private final TccBean stock = TccBean.of(new Stock(ended), database);
     private final TccBean bonus = TccBean.of(new Bonus(ended), database);
 
+    /** How many branches the vote covers. */
+    private int count = 1;
+
     @AfterEach
     void close() {
         services.close();
@@ -59,6 +62,7 @@ class BranchOrdersTests {
             Kind kind, String branch, BranchOutcome outcome, String step) {
         database.insert("1.7.1", "stock.reserve", "TRIED");
         database.insert("1.7.2", "bonus.reserve", "TRIED");
+        count = 2;
 
         assertThat(send(kind, branch, stock)).isEqualTo(BranchOutcome.UNFINISHED);
         assertThat(send(Kind.STATUS, "1.7", stock)).isEqualTo(BranchOutcome.UNFINISHED);
@@ -120,6 +124,7 @@ class BranchOrdersTests {
         Database second = new Database();
         database.insert("1.7.1", "stock.reserve", "TRIED");
         second.insert("1.7.2", "bonus.reserve", "TRIED");
+        count = 2;
 
         assertThat(send(Kind.COMMIT, "1.7", stock, TccBean.of(new Bonus(ended), second)))
                 .isEqualTo(BranchOutcome.COMMITTED);
@@ -159,7 +164,7 @@ class BranchOrdersTests {
                 new IncomingCalls(RemoteOptions.of("inventory")),
                 () -> 0);
         return Services.await(instance.carryOut(
-                new BranchCommand(kind, TRANSACTION, branch, "inventory", Instant.EPOCH, "0".repeat(32))));
+                new BranchCommand(kind, TRANSACTION, branch, "inventory", Instant.EPOCH, Services.nonce(kind, count))));
     }
 
     private static final class Database implements LocalTransactions {

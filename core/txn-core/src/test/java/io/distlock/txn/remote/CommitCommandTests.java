@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an instance responds to COMMIT. Only {@code COMMITTED} allows the initiator to delete its decision. */
 class CommitCommandTests {
@@ -24,7 +25,7 @@ class CommitCommandTests {
     private static final TransactionId ID = new TransactionId("00000000000000c0", "00000000000000c1", 1);
     private static final String DELIVERY = "1.7";
 
-    /** The count of a vote in which an earlier release took part. */
+    /** What an initiator sends for a vote that reached it without a count. */
     private static final int UNCOUNTED = 0;
 
     private final FakeStores stores = new FakeStores();
@@ -99,12 +100,22 @@ class CommitCommandTests {
         assertThat(commit(DELIVERY, 1)).isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
-    @Test
-    void voteWhoseCountIsLostIsCommittedButNotAcknowledged() {
+    /** The marks of recovery and of a vote without a count, and no mark. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--_", "00_", "AAA"})
+    void voteWithoutACountIsCommittedButNotAcknowledged(String mark) {
         BranchId branch = prepare("1.7.1", "stock");
 
-        assertThat(commitFromRecovery(DELIVERY)).isEqualTo(BranchOutcome.UNCONFIRMED);
+        assertThat(send(DELIVERY, "A".repeat(19) + mark)).isEqualTo(BranchOutcome.UNCONFIRMED);
         assertThat(stores.branches).containsEntry(branch, BranchStatus.COMMITTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--_", "00_", "AAA"})
+    void voterNeedsNoCount(String mark) {
+        vote(DELIVERY, prepare("1.7.1", "stock"), prepare("1.7.2", "archive"));
+
+        assertThat(send(DELIVERY, "A".repeat(19) + mark)).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
@@ -130,7 +141,7 @@ class CommitCommandTests {
         prepare("1.7.1", "stock");
         stores.unavailable.add("archive");
 
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(commit(DELIVERY, 1)).isEqualTo(BranchOutcome.UNFINISHED);
     }
 
     @Test
@@ -189,7 +200,7 @@ class CommitCommandTests {
         prepare("1.7.2", "archive");
         prepare("1.8.1", "stock");
 
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.MIXED);
+        assertThat(commit(DELIVERY, 2)).isEqualTo(BranchOutcome.MIXED);
     }
 
     @ParameterizedTest
@@ -263,36 +274,37 @@ class CommitCommandTests {
         stores.server = "8";
 
         assertThat(commitFromRecovery(inStock)).isEqualTo(BranchOutcome.UNCONFIRMED);
-        assertThat(commit(inStock, UNCOUNTED)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(commit(inStock, 1)).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
-    void uncountedVoteNeedsAWitnessAndNoMissingBranch() {
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.UNCONFIRMED);
+    void missingBranchIsAcknowledgedOnlyOnceItCommits() {
+        assertThat(commit(DELIVERY, 2)).isEqualTo(BranchOutcome.UNCONFIRMED);
 
         prepare("1.7.1", "stock");
         stores.failures.put(prepare("1.7.2", "archive"), FakeStores.missing());
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.UNCONFIRMED);
+        assertThat(commit(DELIVERY, 2)).isEqualTo(BranchOutcome.UNCONFIRMED);
 
         stores.failures.clear();
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(commit(DELIVERY, 2)).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
-    void uncountedSumNeedsAllItsStoresOnPrimaries() {
+    void sumNeedsAWitnessFromEachOfItsStoresOnAPrimary() {
         prepare(inBoth + ".1", "stock");
+        prepare(inBoth + ".2", "archive");
         stores.replicas.add("archive");
 
-        assertThat(commit(inBoth, UNCOUNTED)).isEqualTo(BranchOutcome.ELSEWHERE);
+        assertThat(commit(inBoth, 2)).isEqualTo(BranchOutcome.ELSEWHERE);
 
         stores.replicas.clear();
-        assertThat(commit(inBoth, UNCOUNTED)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(commit(inBoth, 2)).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
     void acknowledgedStoreCheckIsNoWitnessForItsDelivery() {
-        assertThat(commit(storeCheck, UNCOUNTED)).isEqualTo(BranchOutcome.COMMITTED);
-        assertThat(commit(DELIVERY, UNCOUNTED)).isEqualTo(BranchOutcome.UNCONFIRMED);
+        assertThat(commit(storeCheck, 1)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(commit(DELIVERY, 1)).isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
     @Test
@@ -349,7 +361,10 @@ class CommitCommandTests {
     }
 
     private BranchOutcome send(String number, Optional<Integer> count) {
-        String nonce = BranchCommand.markedWithCount("A".repeat(22), count);
+        return send(number, BranchCommand.markedWithCount("A".repeat(22), count));
+    }
+
+    private BranchOutcome send(String number, String nonce) {
         CompletableFuture<BranchOutcome> response = instance.carryOut(
                         new BranchCommand(Kind.COMMIT, ID, number, "inventory", Instant.EPOCH, nonce))
                 .toCompletableFuture();

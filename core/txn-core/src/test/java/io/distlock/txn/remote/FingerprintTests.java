@@ -155,24 +155,22 @@ class FingerprintTests {
     }
 
     @Test
-    void callerOfAnEarlierReleaseReceivesFingerprintsOnlyForItsFirstCalls() {
-        String nonce = "A".repeat(22);
+    void callWithoutMarksReceivesNamedStoresAndCounts() {
+        RemoteBranches inventory =
+                services.service("inventory", services.calls(services.stock, new FakeParticipant("outbox")), 21);
+        CallContext call = new CallContext(
+                services.begin().id(), "9", "inventory", services.clocks.wall, Duration.ofMinutes(1), "A".repeat(22));
+        RemoteBranch branch = Services.join(inventory, call.write(Clocks.KEYS));
+        List.of("stock", "outbox").forEach(branch.transaction()::enlist);
 
-        assertThat(call("7", nonce).hasRoomForStores(true)).isTrue();
-        assertThat(call("7", nonce).hasRoomForStores(false)).isFalse();
-        assertThat(call("9", nonce).hasRoomForStores(true)).isFalse();
-        assertThat(call("9", CallContext.markedAsAcceptingCounts(nonce)).hasRoomForStores(true))
-                .isTrue();
+        assertThat(Services.await(branch.finish()))
+                .containsPattern(";b=9[.]\\d{7}@inventory=R[+]9[.]\\d{7}[.]0[.]\\d{7}@inventory=P2;");
     }
 
     private BranchOutcome rollBack(BranchCalls instance, String branch) {
         BranchOrders orders = new BranchOrders(instance, new IncomingCalls(RemoteOptions.of("inventory")), nanos::get);
         return Services.await(orders.carryOut(
                 new BranchCommand(Kind.ROLLBACK, TRANSACTION, branch, "inventory", Instant.EPOCH, "0".repeat(22))));
-    }
-
-    private static CallContext call(String branch, String nonce) {
-        return new CallContext(TRANSACTION, branch, "inventory", Instant.EPOCH, Duration.ofSeconds(1), nonce);
     }
 
     private static Stores stores(String... identities) {

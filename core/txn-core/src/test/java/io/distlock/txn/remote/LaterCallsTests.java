@@ -52,11 +52,14 @@ class LaterCallsTests {
     private boolean pay(Transaction transaction, boolean writes) {
         OutgoingCall call = services.outgoing.open(transaction, "payment");
         boolean isLater = laterCalls.include(List.of(call.header()));
-        call.answered(List.of(Services.deliver(call, services.payment, work -> {
-            if (writes) {
-                work.enlist("ledger");
-            }
-        })));
+        call.answered(
+                List.of(Services.deliver(call, services.payment, work -> {
+                    if (writes) {
+                        work.enlist("ledger");
+                    }
+                })),
+                List.of(),
+                () -> "it responded");
         return isLater;
     }
 }

@@ -114,19 +114,19 @@ class NamedVoteTests {
         String number = numberOf("stock", DELIVERY, stock);
         BranchOrders moved = orders(new Database("stock", "8/stock"));
 
-        assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.ELSEWHERE);
         assertThat(send(moved, Kind.ROLLBACK, number)).isEqualTo(BranchOutcome.UNFINISHED);
         nanos.addAndGet(Confirmations.WITNESS_WAIT.toNanos());
-        assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
-        nanos.addAndGet(UnwitnessedCommits.HAZARD_AFTER.toNanos());
+        assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.ELSEWHERE);
+        nanos.addAndGet(MissingStores.HAZARD_AFTER.toNanos());
         assertThat(send(moved, Kind.COMMIT, number)).isEqualTo(BranchOutcome.HAZARD);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {DELIVERY + ".0.0000000", DELIVERY + ".2.8800412.1.0.0000000"})
     void sumOfZeroIsNotTakenForThatOfNoStores(String number) {
-        assertThat(send(orders(stock), Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
-        assertThat(send(orders(), Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(orders(stock), Kind.COMMIT, number)).isEqualTo(BranchOutcome.ELSEWHERE);
+        assertThat(send(orders(), Kind.COMMIT, number)).isEqualTo(BranchOutcome.ELSEWHERE);
     }
 
     @Test
@@ -151,7 +151,7 @@ class NamedVoteTests {
         stock.database = "8/stock";
 
         assertThat(send(new BranchOrders(calls, incoming, nanos::get), Kind.COMMIT, number))
-                .isEqualTo(BranchOutcome.UNFINISHED);
+                .isEqualTo(BranchOutcome.ELSEWHERE);
     }
 
     @ParameterizedTest
@@ -174,7 +174,7 @@ class NamedVoteTests {
         stock.database = "stock";
 
         assertThat(send(orders(stock, archive), Kind.COMMIT, numberOf("stock", DELIVERY, stock, archive)))
-                .isEqualTo(BranchOutcome.UNFINISHED);
+                .isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
     @Test
@@ -196,20 +196,20 @@ class NamedVoteTests {
     @Test
     void matchingIdentityIsNoEvidence() {
         assertThat(send(orders(archive, stock), Kind.COMMIT, numberOf("stock", DELIVERY, stock)))
-                .isEqualTo(BranchOutcome.UNFINISHED);
+                .isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
     @Test
-    void earlierInitiatorGetsAHazardAfterTheWaitForAWitness() {
+    void waitingTurnsAMissingWitnessNeitherIntoACommitNorIntoAHazard() {
         stock.database = "stock";
         String number = numberOf("stock", DELIVERY, stock);
         BranchOrders sameName = orders(new Database("stock", "stock"));
         stock.state.prepareFor(new BranchId(TRANSACTION, number + ".1", "stock"));
 
-        assertThat(send(sameName, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(sameName, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNCONFIRMED);
         assertThat(send(orders(stock), Kind.COMMIT, number)).isEqualTo(BranchOutcome.COMMITTED);
-        nanos.addAndGet(Confirmations.WITNESS_WAIT.toNanos());
-        assertThat(send(sameName, Kind.COMMIT, number)).isEqualTo(BranchOutcome.HAZARD);
+        nanos.addAndGet(MissingStores.HAZARD_AFTER.toNanos());
+        assertThat(send(sameName, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
     @Test
@@ -217,7 +217,7 @@ class NamedVoteTests {
         String number = numberOf("stock", DELIVERY, new Database("stock", ""), outbox);
         BranchOrders identified = orders(stock, outbox);
 
-        assertThat(send(identified, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(identified, Kind.COMMIT, number)).isEqualTo(BranchOutcome.UNCONFIRMED);
         stock.state.prepareFor(new BranchId(TRANSACTION, number + ".1", "stock"));
         assertThat(send(identified, Kind.COMMIT, number)).isEqualTo(BranchOutcome.COMMITTED);
     }
@@ -291,10 +291,8 @@ class NamedVoteTests {
     @Test
     void replicaThatAVoteDoesNotNameLeavesItsCommitUnconfirmed() {
         archive.isReplica = true;
-        String nonce = BranchCommand.markedWithCount("A".repeat(22), Optional.of(1));
-        var commit = new BranchCommand(Kind.COMMIT, TRANSACTION, DELIVERY, "inventory", Instant.EPOCH, nonce);
 
-        assertThat(Services.await(orders(stock, archive).carryOut(commit))).isEqualTo(BranchOutcome.UNCONFIRMED);
+        assertThat(send(orders(stock, archive), Kind.COMMIT, DELIVERY)).isEqualTo(BranchOutcome.UNCONFIRMED);
     }
 
     @Test
@@ -320,7 +318,7 @@ class NamedVoteTests {
         stock.isReplica = true;
 
         assertThat(send(new BranchOrders(calls, incoming, nanos::get), Kind.COMMIT, check))
-                .isEqualTo(BranchOutcome.UNFINISHED);
+                .isEqualTo(BranchOutcome.ELSEWHERE);
     }
 
     private Outcome call(Consumer<Transaction> work) {
@@ -373,7 +371,7 @@ class NamedVoteTests {
 
     private static BranchOutcome send(BranchOrders instance, Kind kind, String number) {
         return Services.await(instance.carryOut(
-                new BranchCommand(kind, TRANSACTION, number, "inventory", Instant.EPOCH, "A".repeat(22))));
+                new BranchCommand(kind, TRANSACTION, number, "inventory", Instant.EPOCH, Services.nonce(kind, 1))));
     }
 
     /** Has the identity of an XA database, and counts the requests that would reach its server. */

@@ -123,7 +123,7 @@ class ReadOnlyCallTests {
     }
 
     private void respond(OutgoingCall call, Consumer<Transaction> work) {
-        call.answered(List.of(Services.deliver(call, inventory, work)));
+        call.answered(List.of(Services.deliver(call, inventory, work)), List.of(), () -> "it responded");
     }
 
     private void call(Transaction caller, Consumer<Transaction> work) {

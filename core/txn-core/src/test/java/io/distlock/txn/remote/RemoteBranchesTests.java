@@ -104,7 +104,7 @@ class RemoteBranchesTests {
         services.call(branch.transaction(), "payment", services.payment, payment -> payment.enlist("ledger"));
         branch.failed(new IllegalStateException("sold out"));
 
-        call.answered(List.of(await(branch.finish())));
+        call.answered(List.of(await(branch.finish())), List.of(), () -> "it responded");
 
         assertThat(services.ledger.branches.values()).containsExactly(BranchStatus.ROLLED_BACK);
         assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
@@ -165,7 +165,7 @@ class RemoteBranchesTests {
             OutgoingCall call = services.outgoing.open(transaction, "inventory");
             deliver(call, services.inventory, Services::reserve);
 
-            call.answered(answers);
+            call.answered(answers, List.of(), () -> "it responded");
 
             assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
             await(transaction.completion());
@@ -179,7 +179,8 @@ class RemoteBranchesTests {
         OutgoingCall call = services.outgoing.open(transaction, "inventory");
         deliver(call, services.inventory, Services::reserve);
         BranchId lost = services.stock.branches.keySet().iterator().next();
-        call.answered(List.of(deliver(call, services.otherInventory, Services::reserve)));
+        call.answered(
+                List.of(deliver(call, services.otherInventory, Services::reserve)), List.of(), () -> "it responded");
 
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
 
@@ -196,7 +197,7 @@ class RemoteBranchesTests {
         OutgoingCall call = services.outgoing.open(transaction, "inventory");
         deliver(call, services.otherInventory, Services::reserve);
         BranchId lost = services.stock.branches.keySet().iterator().next();
-        call.answered(List.of(deliver(call, services.inventory, Services::reserve)));
+        call.answered(List.of(deliver(call, services.inventory, Services::reserve)), List.of(), () -> "it responded");
         assertThat(services.inventory.isOverdue(lost)).isFalse();
 
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
@@ -231,7 +232,7 @@ class RemoteBranchesTests {
         if (works) {
             branch.transaction().enlist("ledger");
         }
-        call.answered(List.of(Services.await(branch.finish())));
+        call.answered(List.of(Services.await(branch.finish())), List.of(), () -> "it responded");
         return branch.isFirst();
     }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +59,7 @@ final class Services implements RemoteCalls, AutoCloseable {
     /** One call, done, answered. */
     void call(Transaction transaction, String target, RemoteBranches instance, Consumer<Transaction> work) {
         OutgoingCall call = outgoing.open(transaction, target);
-        call.answered(List.of(deliver(call, instance, work)));
+        call.answered(List.of(deliver(call, instance, work)), List.of(), () -> "it responded");
     }
 
     /** One delivery of a call, done; the answer is returned. */
@@ -66,6 +67,12 @@ final class Services implements RemoteCalls, AutoCloseable {
         RemoteBranch branch = join(instance, call.header());
         work.accept(branch.transaction());
         return await(branch.finish());
+    }
+
+    /** Returns the nonce that an initiator sends with a command for a vote of this many branches. */
+    static String nonce(BranchCommand.Kind kind, int count) {
+        String nonce = "A".repeat(22);
+        return kind == BranchCommand.Kind.COMMIT ? BranchCommand.markedWithCount(nonce, Optional.of(count)) : nonce;
     }
 
     static RemoteBranch join(RemoteBranches instance, String header) {

@@ -120,7 +120,12 @@ class SlowStoreCommandTests {
 
     private CompletableFuture<BranchOutcome> send(BranchOrders instance, Kind kind, int number) {
         return instance.carryOut(new BranchCommand(
-                        kind, branch(number).transaction(), delivery, "inventory", Instant.EPOCH, "0".repeat(32)))
+                        kind,
+                        branch(number).transaction(),
+                        delivery,
+                        "inventory",
+                        Instant.EPOCH,
+                        Services.nonce(kind, 1)))
                 .toCompletableFuture();
     }
 

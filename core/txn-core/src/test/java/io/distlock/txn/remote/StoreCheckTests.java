@@ -19,6 +19,7 @@ import io.distlock.txn.spi.Vote;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -101,11 +102,11 @@ class StoreCheckTests {
         added.prepareFor(new BranchId(TRANSACTION, DELIVERY + ".2", "added"));
         BranchOrders former = instance(services.calls(services.ledger));
 
-        assertThat(send(former, Kind.COMMIT, DELIVERY)).isEqualTo(BranchOutcome.COMMITTED);
-        assertThat(send(former, Kind.COMMIT, check)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(former, Kind.COMMIT, DELIVERY, 2)).isEqualTo(BranchOutcome.UNCONFIRMED);
+        assertThat(send(former, Kind.COMMIT, check, 2)).isEqualTo(BranchOutcome.ELSEWHERE);
 
-        nanos.addAndGet(UnwitnessedCommits.HAZARD_AFTER.toNanos());
-        assertThat(send(former, Kind.COMMIT, check)).isEqualTo(BranchOutcome.HAZARD);
+        nanos.addAndGet(MissingStores.HAZARD_AFTER.toNanos());
+        assertThat(send(former, Kind.COMMIT, check, 2)).isEqualTo(BranchOutcome.HAZARD);
     }
 
     @Test
@@ -113,12 +114,12 @@ class StoreCheckTests {
         added.prepareFor(new BranchId(TRANSACTION, DELIVERY + ".1", "added"));
         BranchOrders replacement = instance(both);
 
-        assertThat(send(replacement, Kind.COMMIT, check)).isEqualTo(BranchOutcome.UNFINISHED);
-        nanos.addAndGet(UnwitnessedCommits.HAZARD_AFTER.toNanos());
-        assertThat(send(replacement, Kind.COMMIT, check)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(commitFromRecovery(replacement, check)).isEqualTo(BranchOutcome.UNFINISHED);
+        nanos.addAndGet(MissingStores.HAZARD_AFTER.toNanos());
+        assertThat(commitFromRecovery(replacement, check)).isEqualTo(BranchOutcome.UNFINISHED);
 
-        assertThat(send(replacement, Kind.COMMIT, DELIVERY)).isEqualTo(BranchOutcome.COMMITTED);
-        assertThat(send(replacement, Kind.COMMIT, check)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(send(replacement, Kind.COMMIT, DELIVERY, 1)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(commitFromRecovery(replacement, check)).isEqualTo(BranchOutcome.COMMITTED);
     }
 
     @Test
@@ -126,9 +127,10 @@ class StoreCheckTests {
         added.prepareFor(new BranchId(TRANSACTION, DELIVERY + ".1", "added"));
         BranchOrders instance = instance(both);
 
-        assertThat(send(instance, Kind.COMMIT, check)).isEqualTo(BranchOutcome.UNFINISHED);
-        assertThat(send(instance, Kind.ROLLBACK, check)).isEqualTo(BranchOutcome.ROLLED_BACK);
-        assertThat(send(instance, Kind.STATUS, check)).isEqualTo(BranchOutcome.UNKNOWN);
+        assertThat(commitFromRecovery(instance, check)).isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(send(instance, Kind.COMMIT, check, 1)).isEqualTo(BranchOutcome.COMMITTED);
+        assertThat(send(instance, Kind.ROLLBACK, check, 1)).isEqualTo(BranchOutcome.ROLLED_BACK);
+        assertThat(send(instance, Kind.STATUS, check, 1)).isEqualTo(BranchOutcome.UNKNOWN);
         assertThat(added.calls).isEmpty();
     }
 
@@ -140,7 +142,7 @@ class StoreCheckTests {
     }
 
     @Test
-    void callerOfAnEarlierReleaseReceivesNoCheck() {
+    void callerThatAsksForNoCheckReceivesNone() {
         Transaction transaction = services.begin();
         CallContext call = new CallContext(
                 transaction.id(),
@@ -227,9 +229,17 @@ class StoreCheckTests {
         return new BranchOrders(calls, new IncomingCalls(RemoteOptions.of("payment")), nanos::get);
     }
 
-    private static BranchOutcome send(BranchOrders instance, Kind kind, String branch) {
+    private static BranchOutcome send(BranchOrders instance, Kind kind, String branch, int count) {
+        return send(instance, kind, branch, Services.nonce(kind, count));
+    }
+
+    private static BranchOutcome commitFromRecovery(BranchOrders instance, String branch) {
+        return send(instance, Kind.COMMIT, branch, BranchCommand.markedWithCount(NONCE, Optional.empty()));
+    }
+
+    private static BranchOutcome send(BranchOrders instance, Kind kind, String branch, String nonce) {
         return Services.await(
-                instance.carryOut(new BranchCommand(kind, TRANSACTION, branch, "payment", Instant.EPOCH, NONCE)));
+                instance.carryOut(new BranchCommand(kind, TRANSACTION, branch, "payment", Instant.EPOCH, nonce)));
     }
 
     private static CallAnswer.Read read(String nonce, String number, String service) {

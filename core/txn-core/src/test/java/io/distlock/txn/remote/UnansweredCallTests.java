@@ -121,7 +121,7 @@ class UnansweredCallTests {
     void commitWithoutTheRefusedCallDoesNotWaitForIt() throws Exception {
         Transaction transaction = engine.begin(TOLERANT);
         transaction.prepared(transaction.enlist("database"));
-        outgoing.open(transaction, "stock").answered(List.of());
+        outgoing.open(transaction, "stock").answered(List.of(), List.of(), () -> "it responded");
 
         assertThat(end(transaction::commit)).isEqualTo(new Outcome.Committed(transaction.id(), List.of()));
         assertThat(database.calls).containsExactly("commit");

@@ -110,8 +110,8 @@ class XaCommandIT {
             execute(DatabaseServer.isPostgres() ? "SELECT pg_promote()" : "SET GLOBAL read_only = OFF");
         }
 
-        assertThat(onReplica).isEqualTo(BranchOutcome.UNFINISHED);
-        assertThat(commit()).as("without the branch").isEqualTo(BranchOutcome.UNFINISHED);
+        assertThat(onReplica).isEqualTo(BranchOutcome.ELSEWHERE);
+        assertThat(commit()).as("without the branch").isEqualTo(BranchOutcome.UNCONFIRMED);
         prepare(new BranchId(ORDER, delivery + ".1", "stock"));
         await().atMost(TestTimeout.LIMIT).until(() -> commit() == BranchOutcome.COMMITTED);
     }
@@ -139,8 +139,8 @@ class XaCommandIT {
 
         // MariaDB rejects the command until it has closed the connection.
         await().atMost(TestTimeout.LIMIT)
-                .until(() -> Services.await(instance.carryOut(
-                                new BranchCommand(kind, ORDER, number, "inventory", Instant.EPOCH, nonce)))
+                .until(() -> Services.await(instance.carryOut(new BranchCommand(
+                                kind, ORDER, number, "inventory", Instant.EPOCH, Services.nonce(kind, 1))))
                         == expected);
 
         assertThat(stock.inDoubt(10)).isEmpty();
@@ -148,8 +148,8 @@ class XaCommandIT {
     }
 
     private BranchOutcome commit() throws Exception {
-        return Services.await(orders.carryOut(
-                new BranchCommand(Kind.COMMIT, ORDER, delivery, "inventory", Instant.EPOCH, "0".repeat(32))));
+        return Services.await(orders.carryOut(new BranchCommand(
+                Kind.COMMIT, ORDER, delivery, "inventory", Instant.EPOCH, Services.nonce(Kind.COMMIT, 1))));
     }
 
     private static void demote() throws SQLException {

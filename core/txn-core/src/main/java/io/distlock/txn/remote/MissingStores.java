@@ -10,14 +10,13 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the response to a COMMIT without a witness. Each response makes the initiator keep its decision. Thread-safe: guarded by itself. */
-final class UnwitnessedCommits {
+/** Responds to a COMMIT that names a store which this instance lacks. The initiator keeps its decision. Thread-safe: guarded by itself. */
+final class MissingStores {
 
     /** After this, the initiator records a hazard: it stops retrying and alerts an operator. */
     static final Duration HAZARD_AFTER = Duration.ofMinutes(10);
 
-    /** Applications can have configured this logger by name. */
-    private static final Logger log = LoggerFactory.getLogger("io.distlock.txn.remote.CommitEvidence");
+    private static final Logger log = LoggerFactory.getLogger(MissingStores.class);
 
     private static final int WAITING_MAX = 100_000;
 
@@ -25,22 +24,12 @@ final class UnwitnessedCommits {
     private final LongSupplier nanoTime;
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
-    UnwitnessedCommits(BranchCalls calls, LongSupplier nanoTime) {
+    MissingStores(BranchCalls calls, LongSupplier nanoTime) {
         this.calls = calls;
         this.nanoTime = nanoTime;
     }
 
-    /** An earlier initiator keeps its decision only for a hazard, which is postponed while a replica may be promoted. */
-    BranchOutcome withItsStores(BranchCommand commit, Stores visited) {
-        if (commit.acceptsUnconfirmed()) {
-            return BranchOutcome.UNCONFIRMED;
-        }
-        return visited.includeReplica()
-                ? withoutItsStores(commit)
-                : waitFor(commit).hazardAfter(Confirmations.WITNESS_WAIT, BranchOutcome.UNFINISHED);
-    }
-
-    BranchOutcome withoutItsStores(BranchCommand commit) {
+    BranchOutcome respondTo(BranchCommand commit) {
         Waiting wait = waitFor(commit);
         if (wait.hasLasted(Confirmations.WITNESS_WAIT) && wait.reported.compareAndSet(false, true)) {
             log.warn(
@@ -50,8 +39,7 @@ final class UnwitnessedCommits {
                     commit.vote(),
                     Stores.of(calls));
         }
-        return wait.hazardAfter(
-                HAZARD_AFTER, commit.acceptsUnconfirmed() ? BranchOutcome.ELSEWHERE : BranchOutcome.UNFINISHED);
+        return wait.hasLasted(HAZARD_AFTER) ? BranchOutcome.HAZARD : BranchOutcome.ELSEWHERE;
     }
 
     /** Forgetting the oldest vote only restarts its wait. */
@@ -70,10 +58,6 @@ final class UnwitnessedCommits {
 
         boolean hasLasted(Duration duration) {
             return nanoTime.getAsLong() - sinceNanos >= duration.toNanos();
-        }
-
-        BranchOutcome hazardAfter(Duration duration, BranchOutcome before) {
-            return hasLasted(duration) ? BranchOutcome.HAZARD : before;
         }
     }
 }
