@@ -1,8 +1,10 @@
 package io.distlock.spring;
 
 import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NativeDetector;
@@ -28,7 +30,7 @@ public enum LibraryHook {
 
     public final String owner;
     public final String member;
-    private final String marker;
+    public final String marker;
     private final String purpose;
 
     /** The owner is relative to the marker's package. The member is a method without parameters, or a field's name or type. */
@@ -45,21 +47,36 @@ public enum LibraryHook {
                 : Optional.empty();
     }
 
-    /** Warns if the library is present without this member. Initializes no class, and skips native images, which hide members. */
-    public void check(ClassLoader loader, Problems problems) {
-        try {
-            if (!NativeDetector.inNativeImage() && ClassUtils.isPresent(marker, loader)) {
-                boolean hasField = ClassUtils.isPresent(owner, loader)
-                        && Stream.of(Class.forName(owner, false, loader).getDeclaredFields())
-                                .anyMatch(field -> field.getName().equals(member)
-                                        || field.getType().getSimpleName().equals(member));
-                LibraryInternals.of(ClassUtils.getPackageName(marker))
-                        .expect(hasField || method(loader).isPresent(), owner + "#" + member)
-                        .warn(problems, purpose);
-            }
-        } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
-            // An optional dependency of the library may be absent, which says nothing about the member.
+    /**
+     * Reports a library that is present without this member. Initializes no class, and skips native images, which hide members.
+     *
+     * @param isNeeded whether a guarantee of the application depends on the member; asked only if it is missing
+     */
+    public void check(ClassLoader loader, Problems problems, BooleanSupplier isNeeded) {
+        if (!NativeDetector.inNativeImage() && isMissing(loader)) {
+            problems.reportAtStartup(
+                    isNeeded.getAsBoolean() ? ConfigProblem.LIBRARY_INTERNALS : ConfigProblem.CHANGED_LIBRARY,
+                    ClassUtils.getPackageName(marker),
+                    owner + "#" + member,
+                    purpose);
         }
+    }
+
+    private boolean isMissing(ClassLoader loader) {
+        try {
+            return ClassUtils.isPresent(marker, loader)
+                    && !hasField(loader)
+                    && method(loader).isEmpty();
+        } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
+            return false; // an optional dependency of the library may be absent, which says nothing about the member
+        }
+    }
+
+    private boolean hasField(ClassLoader loader) throws ClassNotFoundException {
+        return ClassUtils.isPresent(owner, loader)
+                && Stream.of(Class.forName(owner, false, loader).getDeclaredFields())
+                        .anyMatch(field -> field.getName().equals(member)
+                                || field.getType().getSimpleName().equals(member));
     }
 
     /** The marker is a public class that shows the library's presence. */

@@ -1,7 +1,5 @@
 package io.distlock.spring;
 
-import io.distlock.diagnostics.Problems;
-import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -105,11 +103,6 @@ public final class LibraryInternals {
             logger.warn("This version of %s lacks %s. %s %s".formatted(library, missing, consequence, remedy()));
         }
         return missing.isEmpty();
-    }
-
-    /** Reports each missing member as a problem. The purpose completes "which distlock needs to". */
-    public void warn(Problems problems, String purpose) {
-        missing.forEach(member -> problems.warn(ConfigProblem.LIBRARY_INTERNALS, library, member, purpose));
     }
 
     private String remedy() {

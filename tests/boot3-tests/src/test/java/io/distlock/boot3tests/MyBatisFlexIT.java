@@ -97,7 +97,7 @@ class MyBatisFlexIT {
 
         assertTransactionsWork();
         ledger.addAndArchive("alone");
-        assertThat(output).doesNotContain("[distlock:joined.", ConfigProblem.LIBRARY_INTERNALS.tag());
+        assertThat(output).doesNotContain("[distlock:joined.", ConfigProblem.CHANGED_LIBRARY.tag());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.distlock.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.consensus.autoconfigure.ConsensusProperties;
+import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -12,12 +13,14 @@ import io.distlock.lock.autoconfigure.zookeeper.ZooKeeperLockProperties;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.TransactionEngines;
+import io.distlock.txn.autoconfigure.cache.DistributedTransactionCacheAutoConfiguration;
 import io.distlock.txn.autoconfigure.zookeeper.ZooKeeperLogProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -53,7 +56,24 @@ class YamlSettingsTests {
     void invalidBooleanFailsStartup(String name) {
         YamlApplication.with(name + ": 2").run(context -> assertThat(context)
                 .getFailure()
-                .hasStackTraceContaining("distlock." + name + " is '2', which is not a boolean"));
+                .hasStackTraceContaining("Failed to bind properties under 'distlock." + name + "'")
+                .hasStackTraceContaining("Invalid boolean value"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "1, true", "'\"on\"', true", "0, false", "'\"no\"', false"})
+    void strictIsTrueUnlessItIsTurnedOff(String value, boolean isStrict) {
+        YamlApplication.with("strict: %s , lease-tme: 5s".formatted(value))
+                .run(context -> assertThat(context.getStartupFailure() != null).isEqualTo(isStrict));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "1, true", "0, false"})
+    void cachesFollowTheSameSpellings(String value, boolean isOn) {
+        YamlApplication.with("txn.caches.enabled: %s ".formatted(value))
+                .withConfiguration(AutoConfigurations.of(DistributedTransactionCacheAutoConfiguration.class))
+                .run(context -> assertThat(context.getBeansOfType(DistributedTransactionCacheAutoConfiguration.class))
+                        .hasSize(isOn ? 1 : 0));
     }
 
     @Test
@@ -76,14 +96,14 @@ class YamlSettingsTests {
             value = {"old | [a, b]", "[x, y, z] | \"a,b\"", "[x, y, z] | [a, b]"})
     void listsAndCommaSeparatedValuesOverrideEachOther(String overridden, String value) {
         String yaml =
-                "strict: 1, zookeeper.connect-string: %1$s, txn.log.zookeeper.connect-string: %1$s, txn.local.excluded-managers: %1$s";
+                "zookeeper.connect-string: %1$s, txn.log.zookeeper.connect-string: %1$s, txn.local.excluded-managers: %1$s";
         YamlApplication.with(yaml.formatted(overridden), yaml.formatted(value))
                 .withUserConfiguration(MoreProperties.class)
                 .run(context -> {
                     assertThat(context.getBean(ZooKeeperLockProperties.class).connectString())
-                            .isEqualTo("a,b");
+                            .containsExactly("a", "b");
                     assertThat(context.getBean(ZooKeeperLogProperties.class).connectString())
-                            .isEqualTo("a,b");
+                            .containsExactly("a", "b");
                     assertThat(context.getBean(DistributedTransactionProperties.class)
                                     .local()
                                     .excludedManagers())
@@ -109,38 +129,77 @@ class YamlSettingsTests {
 
     @ParameterizedTest
     @CsvSource({
-        "zookeeper.connection-string, zookeeper.connect-string",
         "fencing.enabled, fencing.jdbc.enabled",
-        "services, txn.services",
         "transaction.timeout, txn.timeout",
+        "tnx.services, txn.services",
         "lease, lease-time",
         "lease.time, lease-time",
         "txn.http.targets.stock.uri, txn.http.targets.stock.url",
         "consensus.nodes.a.pasword, consensus.nodes.a.password"
     })
-    void unknownPropertyIsReportedWithoutItsValue(String name, String nearest, CapturedOutput output) {
+    void misspelledPropertyIsRejectedWithoutItsValue(String name, String nearest) {
+        YamlApplication.with(name + ": hunter2").run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll(
+                        "distlock." + name + " is not",
+                        "nearest name is distlock." + nearest + ".",
+                        ConfigProblem.UNKNOWN_PROPERTY.tag())
+                .hasMessageNotContaining("hunter2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"txn.servces, txn.services", "key-prefix, key-prefix"})
+    void listWithoutEffectIsOneRejection(String name, String nearest) {
+        YamlApplication.with(name + ": [a, b]").run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageStartingWith("distlock." + name + "[*] is not")
+                .hasMessageContaining("nearest name is distlock." + nearest));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "zookeeper.connection-string, zookeeper.connect-string",
+        "secret, txn.secret",
+        "etcd.enabled, ''",
+        "locks.stock.colour, locks.stock."
+    })
+    void otherUnknownPropertyWarnsWithoutItsValue(String name, String nearest, CapturedOutput output) {
         YamlApplication.with(name + ": hunter2")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output)
                 .containsOnlyOnce("distlock." + name + " is not")
-                .contains("nearest name is distlock." + nearest)
+                .contains("nearest name is distlock." + nearest, ConfigProblem.UNUSED_PROPERTY.tag())
                 .doesNotContain("hunter2");
     }
 
     @Test
-    void strictModeRejectsAllUnknownPropertiesAtOnce() {
-        withVariables("strict: 'on', redis.host: x", "DISTLOCK_LEASE_TIMES=5s")
-                .withSystemProperties("distlock.redis.port=1")
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasMessageContainingAll("distlock.redis.host", "DISTLOCK_LEASE_TIMES", "distlock.redis.port"));
+    void misspelledVariablesAndSystemPropertiesWarn(CapturedOutput output) {
+        withVariables("", "DISTLOCK_LEASE_TIMES=5s", "distlock.wait-tme=5s")
+                .withSystemProperties("distlock.redis.port=1", "distlock.max-waiter=1")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output)
+                .containsOnlyOnce(ConfigProblem.UNUSED_PROPERTY.tag())
+                .contains(
+                        "DISTLOCK_LEASE_TIMES is",
+                        "distlock.wait-tme is",
+                        "distlock.redis.port is",
+                        "distlock.max-waiter is");
     }
 
     @Test
-    void validConfigurationPassesStrictMode() {
+    void similarNameThatAnAnnotationReadsPasses() {
+        YamlApplication.with("lease: 10s").withBean(OwnLease.class).run(context -> assertThat(context)
+                .hasNotFailed());
+    }
+
+    @Test
+    void validConfigurationIsNotReported() {
         withVariables(
-                        "strict: true, leaseTime: '${DISTLOCK_LEASE}', shared: 3s, wait_time: '${distlock.shared:1s}', leader: {}, txn.http.keys.v1.2: x, txn.xa.sessions: 2, consensus.nodes: [{ssl.enabled: 1}], etcd.url: x",
+                        "diagnostics.reject: config.unused-property, leaseTime: '${DISTLOCK_LEASE}', shared: 3s, wait_time: '${distlock.shared:1s}', leader: {}, txn.http.keys.v1.2: x, txn.xa.sessions: 2, consensus.nodes: [{ssl.enabled: 1}], etcd.url: x",
                         "DISTLOCK_LEASE=9s",
                         "DISTLOCK_SECRET=x",
                         "DISTLOCK_REDIS_SERVICE_HOST=x",
@@ -166,6 +225,11 @@ class YamlSettingsTests {
 
     @ConfigurationProperties("distlock.etcd")
     static class ThirdPartyProperties {}
+
+    static class OwnLease {
+        @DistributedLock(name = "stock", leaseTime = "${distlock.lease}")
+        public void run() {}
+    }
 
     static class MixedCase {
         @DistributedLock(name = "stock", store = "Memory")

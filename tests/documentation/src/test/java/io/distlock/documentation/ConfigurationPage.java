@@ -14,9 +14,10 @@ final class ConfigurationPage {
             This page is generated from the starters' configuration metadata, which also provides IDE completion.
             For context, see [locks](../locks/guide.md), [transactions](distributed-transaction.md), [JTA](../transactions/jta.md)
             and [consensus](../locks/consensus.md).
-            Write durations as `5s`, `500ms` or ISO-8601. A bare number means milliseconds and logs a warning.
+            Write durations as `5s`, `500ms` or ISO-8601. A number other than `0` [needs its unit](problems.md#configduration-without-unit).
             Booleans accept `true`/`false`, `yes`/`no`, `on`/`off` and `1`/`0`; empty means the default. Comma-separated values
-            also accept YAML lists. An [unknown property](problems.md#configunknown-property) logs a warning.
+            also accept YAML lists. A [misspelled property](problems.md#configunknown-property) fails startup, and any
+            [other unknown one](problems.md#configunused-property) logs a warning.
 
             ## What most applications set
 

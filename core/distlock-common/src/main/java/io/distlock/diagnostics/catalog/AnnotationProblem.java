@@ -9,12 +9,12 @@ import io.distlock.diagnostics.Problem;
 
 /** Annotations that have no effect, or another one than intended. */
 public enum AnnotationProblem implements Problem {
-    /**
-     * A duration in an annotation is a number without a unit. It counts as milliseconds.
-     *
-     * <p>Add the unit, as in {@code 500ms} or {@code 500s}.
-     */
-    DURATION_WITHOUT_UNIT("annotation.duration-without-unit", WARN, "%s: %s", ""),
+    /** A duration in an annotation is a number other than 0 without a unit. It counts as milliseconds. */
+    DURATION_WITHOUT_UNIT(
+            "annotation.duration-without-unit",
+            REJECTED,
+            "%s: %s has no unit, so it counts as milliseconds.",
+            "Write %sms if that is meant, or %ss for seconds."),
 
     /**
      * A method calls an annotated method of the same object. The call bypasses the proxy, so the annotation has no effect unless an outer

@@ -12,24 +12,38 @@ import io.distlock.diagnostics.Problem;
 /** Properties and dependencies. */
 public enum ConfigProblem implements Problem {
     /**
-     * A property below {@code distlock} is misspelled, or belongs to a starter that is missing. It has no effect.
+     * A property below {@code distlock} is misspelled: its name differs from a known one by at most two characters, is the beginning of one,
+     * or lacks one of its sections. It has no effect.
      *
-     * <p>The check never logs values. It skips empty values, names that other properties refer to, your own {@code @ConfigurationProperties}
-     * prefixes, disabled features and native images. Environment variables and system properties are reported only if they resemble a known
-     * name or, for system properties, belong to a known section.
+     * <p>The check never logs values. It skips empty values, your own {@code @ConfigurationProperties} prefixes, native images, and names that
+     * a placeholder in another property or in a bean's class refers to. For environment variables and system properties, see
+     * {@code config.unused-property}.
      */
     UNKNOWN_PROPERTY(
             "config.unknown-property",
             REJECTED,
+            "%s is not a known property and has no effect; the nearest name is %s.",
+            "Correct the name, or move your own property to another prefix."),
+
+    /**
+     * A property below {@code distlock} has no effect, but may be meant for another program. It resembles no known name, belongs to a starter
+     * that is missing, or is an environment variable or a system property.
+     *
+     * <p>Environment variables and system properties are reported only if they resemble a known name or, for system properties, belong to a
+     * known section. Ignore this problem if services with different starters share one configuration file.
+     */
+    UNUSED_PROPERTY(
+            "config.unused-property",
+            WARN,
             "%s",
             "Correct the name, add the starter that defines it, or move your own properties to another prefix."),
 
-    /**
-     * A duration in a property is a number without a unit. It counts as milliseconds.
-     *
-     * <p>Add the unit, as in {@code 500ms} or {@code 500s}.
-     */
-    DURATION_WITHOUT_UNIT("config.duration-without-unit", WARN, "%s", ""),
+    /** A duration in a property is a number other than 0 without a unit. It counts as milliseconds. */
+    DURATION_WITHOUT_UNIT(
+            "config.duration-without-unit",
+            REJECTED,
+            "%s=%s has no unit, so it counts as milliseconds.",
+            "Write %sms if that is meant, or %ss for seconds."),
 
     /**
      * A starter brings Spring Data Redis, Lettuce, HikariCP or Jackson 3, which Spring Boot then prefers. The application's caches, health
@@ -112,12 +126,25 @@ public enum ConfigProblem implements Problem {
             "distlock.diagnostics.%s contains '%s', which is not a known problem and has no effect.",
             "The nearest ID is %s."),
 
-    /** A library lacks an internal member that distlock uses. The feature that the message names does not work. */
+    /**
+     * A library lacks an internal member on which a guarantee of the application's transactions depends. The application has a routing
+     * {@code DataSource} of that library, enables Hibernate's second-level or query cache, or has a failover URL for MySQL or MariaDB.
+     */
     LIBRARY_INTERNALS(
             "config.library-internals",
-            NEVER_REJECTED,
+            REJECTED,
             "This version of %s lacks %s, which distlock needs to %s.",
             "Upgrade distlock, or use a version of the library that has this member."),
+
+    /**
+     * A library on the class path lacks an internal member that distlock uses, and nothing shows that a guarantee depends on it. The feature
+     * that the message names does not work.
+     */
+    CHANGED_LIBRARY(
+            "config.changed-library",
+            WARN,
+            "This version of %s lacks %s, which distlock needs to %s.",
+            "If you use that feature, upgrade distlock, or use a version of the library that has this member."),
 
     /**
      * The build has selected versions of {@code curator-framework} and {@code curator-client} that do not work together, as when ElasticJob is
@@ -131,14 +158,14 @@ public enum ConfigProblem implements Problem {
                     + " distlock-redis-spring-boot-starter or txn-jdbc-spring-boot-starter."),
 
     /**
-     * Only a parent context, such as Spring Cloud's bootstrap context, has a {@code CuratorFramework} bean. The default is another store or
-     * log than on an instance without that parent, so two instances can hold the same lock.
+     * Only a parent context, such as Spring Cloud's bootstrap context, has a {@code CuratorFramework} bean, and no property selects the
+     * store or log. The default then differs from that of an instance without that parent, so two instances can hold the same lock.
      */
     CURATOR_IN_PARENT(
             "config.curator-in-parent",
-            WARN,
+            REJECTED,
             "The CuratorFramework bean of a parent context is not used, so ZooKeeper is not the default of %s.",
-            "Set that property to the same value on all instances. For ZooKeeper, also set %s."),
+            "Set that property on all instances, to the value that running instances use. For ZooKeeper, also set %s."),
 
     /**
      * The address of Redis is set only under {@code spring.redis}, as before Spring Boot 3. Locks use localhost, so instances on different
@@ -146,7 +173,7 @@ public enum ConfigProblem implements Problem {
      */
     OLD_REDIS_PROPERTY(
             "config.old-redis-property",
-            WARN,
+            REJECTED,
             "Spring Boot ignores %s, so locks use Redis on localhost, and instances on different hosts can hold the same lock.",
             "Move the connection properties from spring.redis to spring.data.redis."),
 

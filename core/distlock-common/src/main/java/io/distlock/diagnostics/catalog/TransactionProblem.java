@@ -38,14 +38,24 @@ public enum TransactionProblem implements Problem {
                     + " @Transactional is enough."),
 
     /**
-     * {@code txn.services} is set outside {@code distlock}, or too deep inside it, usually by wrong indentation. It has no effect, so calls to
-     * other services stay after a rollback.
+     * {@code txn.services} is set outside {@code distlock} or too deep inside it, or {@code services} outside {@code txn}, usually by wrong
+     * indentation. It has no effect, so calls to other services stay after a rollback.
      */
     MISPLACED_SERVICES(
             "txn.misplaced-services",
-            WARN,
+            REJECTED,
             "%s is set, but distlock.txn.services is not, so a rollback does not undo calls to other services.",
-            "Move the section 'txn' directly below 'distlock'."),
+            "Move the section 'txn' directly below 'distlock', and 'services' below 'txn'."),
+
+    /**
+     * As {@code txn.misplaced-services}, but the list may have another purpose. It is an environment variable or a system property, the
+     * application reads it, or {@code distlock.txn.http.enabled} is set.
+     */
+    UNUSED_SERVICES(
+            "txn.unused-services",
+            WARN,
+            "%s is set, but distlock.txn.services is not, so distlock does not use that list.",
+            "If those services take part in transactions, list them in distlock.txn.services."),
 
     /**
      * {@code distlock.txn.enabled} is false. Annotated methods run without their transactions.

@@ -38,19 +38,17 @@ final class ConfiguredRedisServers {
 
     /** Whether an address was really set: what Spring Boot takes without one is no reason to keep locks there. */
     boolean exist() {
-        Object found = details().find();
-        return found != null
-                && (!OF_PROPERTIES.matcher(found.getClass().getSimpleName()).matches() || isAddressSet());
+        return hasServiceConnection() || (details().find() != null && isAddressSet());
     }
 
-    /** The first property under the prefix of Spring Boot 2 that names another server than the default one, and has not been replaced. */
+    /** The first property under the prefix of Spring Boot 2 that names another host than the default one, and has not been replaced. */
     Optional<String> oldAddressProperty() {
-        return Stream.of("host", "url", "sentinel.nodes", "cluster.nodes", "port")
+        return Stream.of("host", "url", "sentinel.nodes", "cluster.nodes")
                 .filter(name -> Stream.of(name, "host", "url")
                         .noneMatch(current -> ConfiguredProperties.isSet(PREFIX + current, environment)))
                 .map(name -> "spring.redis." + name)
                 .filter(property -> ConfiguredProperties.isSet(property, environment))
-                .filter(property -> !namesDefaultServer(property))
+                .filter(property -> !namesDefaultHost(property) && !hasServiceConnection())
                 .findFirst();
     }
 
@@ -59,10 +57,16 @@ final class ConfiguredRedisServers {
         return Binder.get(environment).bind(PREFIX + "port", String.class).orElse("6379");
     }
 
-    private boolean namesDefaultServer(String property) {
+    private boolean hasServiceConnection() {
+        Object found = details().find();
+        return found != null
+                && !OF_PROPERTIES.matcher(found.getClass().getSimpleName()).matches();
+    }
+
+    private boolean namesDefaultHost(String property) {
         try {
             String value = environment.getProperty(property); // null for a list
-            return value != null && value.matches("(redis://(.*@)?)?(localhost|127.0.0.1)(:6379)?(/\\d*)?|6379|");
+            return value != null && value.matches("(rediss?://(.*@)?)?(localhost|127.0.0.1)(:\\d+)?(/\\d*)?|");
         } catch (RuntimeException unresolvable) {
             return false;
         }

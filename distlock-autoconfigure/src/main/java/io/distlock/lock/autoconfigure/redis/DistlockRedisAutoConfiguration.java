@@ -29,7 +29,7 @@ public final class DistlockRedisAutoConfiguration {
     @ConditionalOnMissingBean
     RedisLockStoreFactory redisLockStoreFactory(
             DistlockProperties properties, Environment environment, ConfigurableListableBeanFactory beans) {
-        LibraryHook.REDISSON_CLIENT.check(getClass().getClassLoader(), ApplicationProblems.of(beans));
+        LibraryHook.REDISSON_CLIENT.check(getClass().getClassLoader(), ApplicationProblems.of(beans), () -> false);
         ConfiguredRedisServers configured = new ConfiguredRedisServers(beans, environment);
         ConnectionFactoryChoice factories =
                 new ConnectionFactoryChoice(properties.redis().connectionFactory(), configured, beans);

@@ -35,7 +35,8 @@ final class RedisLockStoreFactory implements LockStoreFactory {
     @Override
     public void validate() {
         RedisUris.of(servers.find());
-        checkAddress();
+        servers.ignoredAddressProperty()
+                .ifPresent(property -> problems.reportAtStartup(ConfigProblem.OLD_REDIS_PROPERTY, property));
     }
 
     @Override
@@ -46,17 +47,14 @@ final class RedisLockStoreFactory implements LockStoreFactory {
     @Override
     public Created create() {
         RedisServers found = servers.find();
-        checkAddress(); // a store that only a request names was not validated
+        // A store that only a request names was not validated, and its first lock follows at once.
+        servers.ignoredAddressProperty()
+                .ifPresent(property -> problems.report(ConfigProblem.OLD_REDIS_PROPERTY, property));
         if (servers.isDefaultAddress()) {
             log.info(
                     "No address of Redis is set, so locks go to the default of Spring Boot. Set spring.data.redis.host; or, for"
                             + " locks without Redis, distlock.zookeeper.connect-string or another distlock.store");
         }
         return LettuceLockStores.create(found, servers.sslBundleOf(found), properties, problems);
-    }
-
-    private void checkAddress() {
-        servers.ignoredAddressProperty()
-                .ifPresent(property -> problems.report(ConfigProblem.OLD_REDIS_PROPERTY, property));
     }
 }

@@ -53,11 +53,13 @@ final class RedisServerLookup {
                 && factories.chosen().filter(factories::isDefaultOfBoot).isPresent();
     }
 
-    /** A property of Spring Boot 2 that names another server, if locks use the default host instead. */
+    /** A property of Spring Boot 2 that names another server, if locks use the default host instead without being told to. */
     Optional<String> ignoredAddressProperty() {
-        return configured.oldAddressProperty().filter(property -> List.of(
-                        "localhost:" + configured.port(), "127.0.0.1:" + configured.port())
-                .contains(LettuceLockStores.addresses(RedisUris.of(find()))));
+        return configured
+                .oldAddressProperty()
+                .filter(property -> !factories.isNamed()
+                        && List.of("localhost:" + configured.port(), "127.0.0.1:" + configured.port())
+                                .contains(LettuceLockStores.addresses(RedisUris.of(find()))));
     }
 
     /** @throws LockConfigurationException if the application does not say clearly which servers to use */

@@ -18,8 +18,7 @@ final class PropertiesZooKeeperConnectionDetails implements ZooKeeperConnectionD
 
     @Override
     public String getConnectString() {
-        String connectString = properties.connectString();
-        return connectString == null ? "" : connectString.trim();
+        return String.join(",", properties.connectString()).strip();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
 import java.time.Duration;
+import java.util.List;
 import org.apache.zookeeper.common.PathUtils;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -22,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("distlock.zookeeper")
 public record ZooKeeperLockProperties(
-        @Nullable String connectString,
+        @DefaultValue List<String> connectString,
         @Nullable String client,
         @DefaultValue("30s") Duration sessionTimeout,
         @DefaultValue("10s") Duration connectionTimeout,

@@ -50,7 +50,8 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
     public boolean isConfigured() {
         boolean isConfigured = clients.exists() || hasServers();
         if (!isConfigured && clients.existsInParent()) {
-            problems.report(ConfigProblem.CURATOR_IN_PARENT, "distlock.store", "distlock.zookeeper.connect-string");
+            problems.reportAtStartup(
+                    ConfigProblem.CURATOR_IN_PARENT, "distlock.store", "distlock.zookeeper.connect-string");
         }
         return isConfigured;
     }

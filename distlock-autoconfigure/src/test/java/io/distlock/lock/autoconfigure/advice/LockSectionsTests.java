@@ -91,11 +91,7 @@ class LockSectionsTests {
     static Stream<Arguments> settingsWithoutEffect() {
         return Stream.of(
                 arguments("distlock.locks.stok.lease-time", LockProblem.UNKNOWN_SECTION, "Did you mean 'stock'?"),
-                arguments(
-                        "distlock.locks.stock.lease-tme",
-                        ConfigProblem.UNKNOWN_PROPERTY,
-                        "nearest name is distlock.locks.stock.lease-time"),
-                arguments("distlock.locks.stock.colour", ConfigProblem.UNKNOWN_PROPERTY, "Correct the name"),
+                arguments("distlock.locks.stock.colour", ConfigProblem.UNUSED_PROPERTY, "Correct the name"),
                 arguments(
                         "distlock.locks.bücher.lease-time", LockProblem.INVALID_SECTION, "a to z, 0 to 9 and dashes"));
     }
@@ -107,6 +103,18 @@ class LockSectionsTests {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).containsOnlyOnce(property).contains(problem.tag(), advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "min-hold-tme=60s, config.unknown-property, nearest name is distlock.locks.stock.min-hold-time",
+        "min-hold-time=60, config.duration-without-unit, 60s for seconds"
+    })
+    void settingThatWouldRunAJobTwiceIsRejected(String setting, String id, String advice) {
+        runner.withPropertyValues("distlock.locks.stock." + setting).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("[distlock:" + id + "]", advice));
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.redisson.config.Config;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
+import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -79,6 +80,8 @@ class RedisServerLookupTests {
         "spring.redis.host=redis-1 spring.data.redis.host=127.0.0.1, false",
         "spring.redis.url=redis://:secret@localhost:6379/0, false",
         "spring.redis.host=, false",
+        "spring.redis.port=6380, false",
+        "spring.redis.url=redis://localhost:6380, false",
         "spring.redis.host=${UNRESOLVED}, true",
         "spring.redis.host=localhost spring.redis.port=6379, false",
         "spring.redis.url=redis://:secret@redis-1, true",
@@ -87,9 +90,9 @@ class RedisServerLookupTests {
         "spring.redis.redisson.file=classpath:redisson.yml, false",
         "spring.redis.host=redis-1 spring.data.redis.host=redis-1, false"
     })
-    void addressUnderTheOldPrefixIsReported(String properties, boolean reported) {
+    void addressUnderTheOldPrefixIsRejected(String properties, boolean reported) {
         boot.withBean("local", MemoryLockStore.class, MemoryLockStore::create)
-                .withPropertyValues("distlock.store=local", "distlock.diagnostics.reject=config.old-redis-property")
+                .withPropertyValues("distlock.store=local")
                 .withPropertyValues(properties.split(" "))
                 .run(context -> {
                     String failure =
@@ -99,6 +102,35 @@ class RedisServerLookupTests {
                             .isEqualTo(reported);
                     assertThat(failure).doesNotContain("secret");
                 });
+    }
+
+    @Test
+    void addressUnderTheOldPrefixFailsStartupOnlyIfLocksUseRedis() {
+        ApplicationContextRunner old = boot.withPropertyValues("spring.redis.host=redis-1");
+
+        old.run(context ->
+                assertThat(context).getFailure().hasStackTraceContaining(ConfigProblem.OLD_REDIS_PROPERTY.tag()));
+        old.withBean("local", MemoryLockStore.class, MemoryLockStore::create)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void addressUnderTheOldPrefixPassesIfTheApplicationChoosesItsServer() {
+        ApplicationContextRunner old = boot.withPropertyValues("spring.redis.host=redis-1");
+        DataRedisConnectionDetails container = new DataRedisConnectionDetails() {
+            @Override
+            public Standalone getStandalone() {
+                return Standalone.of("localhost", 6379);
+            }
+        };
+
+        old.withBean(LettuceConnectionFactory.class, () -> server(1))
+                .run(context -> assertThat(context).hasNotFailed());
+        old.withBean(DataRedisConnectionDetails.class, () -> container)
+                .run(context -> assertThat(context).hasNotFailed());
+        old.withBean("sidecar", LettuceConnectionFactory.class, () -> new LettuceConnectionFactory())
+                .withPropertyValues("distlock.redis.connection-factory=sidecar")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

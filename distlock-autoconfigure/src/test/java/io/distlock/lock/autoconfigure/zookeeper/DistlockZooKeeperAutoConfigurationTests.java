@@ -73,15 +73,12 @@ class DistlockZooKeeperAutoConfigurationTests {
     }
 
     @Test
-    void clientOfAParentContextIsReportedUnlessTheStoreIsChosen() {
+    void clientOfAParentContextIsRejectedUnlessTheStoreIsChosen() {
         try (GenericApplicationContext parent = new GenericApplicationContext()) {
             parent.registerBean(CuratorFramework.class, DistlockZooKeeperAutoConfigurationTests::client);
             parent.refresh();
-            ApplicationContextRunner child = withRedis.withParent(parent);
-            ApplicationContextRunner rejecting =
-                    child.withPropertyValues("distlock.diagnostics.reject=config.curator-in-parent");
+            ApplicationContextRunner rejecting = withRedis.withParent(parent);
 
-            child.run(context -> assertThat(defaultStore(context)).isEqualTo("redis"));
             rejecting.run(context ->
                     assertThat(context).getFailure().hasStackTraceContaining(ConfigProblem.CURATOR_IN_PARENT.tag()));
             rejecting.withPropertyValues("distlock.store=redis").run(context -> assertThat(context)
@@ -100,10 +97,8 @@ class DistlockZooKeeperAutoConfigurationTests {
                     bean -> bean.setAutowireCandidate(false));
             parent.refresh();
 
-            withRedis
-                    .withParent(parent)
-                    .withPropertyValues("distlock.diagnostics.reject=config.curator-in-parent")
-                    .run(context -> assertThat(defaultStore(context)).isEqualTo("redis"));
+            withRedis.withParent(parent).run(context -> assertThat(defaultStore(context))
+                    .isEqualTo("redis"));
         }
     }
 

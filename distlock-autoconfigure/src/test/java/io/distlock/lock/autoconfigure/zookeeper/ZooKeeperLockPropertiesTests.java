@@ -18,7 +18,7 @@ class ZooKeeperLockPropertiesTests {
     void defaults() {
         ZooKeeperLockProperties properties = bind(Map.of());
 
-        assertThat(properties.connectString()).isNull();
+        assertThat(properties.connectString()).isEmpty();
         assertThat(properties.sessionTimeout()).isEqualTo(Duration.ofSeconds(30));
         assertThat(properties.commandTimeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(properties.auth().isSet()).isFalse();

@@ -29,9 +29,14 @@ public enum DataSourceKind {
 
     /** Whether a {@link TransparentDataSource} is among the data sources behind this one. Opens no connection. */
     public static boolean leadsToTransparentProxy(DataSource dataSource) {
+        return leadsTo(dataSource, TransparentDataSource.class);
+    }
+
+    /** Whether the data source or one of its delegates has that type. */
+    public static boolean leadsTo(DataSource dataSource, Class<?> type) {
         DataSourceInspection inspection = new DataSourceInspection();
         inspection.inspect(dataSource);
-        return inspection.hasVisited(TransparentDataSource.class);
+        return inspection.hasVisited(type);
     }
 
     /** Whether the first statement of a transaction selects the target of a router, and not its start. Opens no connection. */

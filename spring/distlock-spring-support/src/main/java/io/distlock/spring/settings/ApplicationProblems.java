@@ -53,7 +53,7 @@ public final class ApplicationProblems {
     static ActionPolicy policyOf(Environment environment) {
         return ActionPolicy.of(
                 name -> listOf(environment, name),
-                BooleanProperty.read(environment, ActionPolicy.STRICT).orElse(true));
+                ValueBindHandler.booleanOf(environment, ActionPolicy.STRICT).orElse(true));
     }
 
     static List<String> listOf(Environment environment, String property) {

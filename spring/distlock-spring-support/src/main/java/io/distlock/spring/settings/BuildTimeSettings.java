@@ -107,7 +107,6 @@ public record BuildTimeSettings(String values) implements BeanFactoryPostProcess
 
         /** Another integration can replace the missing one, and reports what it cannot do. Only JTA covers JMS. */
         private List<Setting> transactionSettings() {
-            String caches = "distlock.txn.caches.enabled";
             String local = "distlock.txn.local.enabled";
             return List.of(
                     new Setting(
@@ -126,8 +125,7 @@ public record BuildTimeSettings(String values) implements BeanFactoryPostProcess
                             () -> takesPart()
                                     && (hasBean("jakarta.jms.ConnectionFactory")
                                             || !(isOn(local, true) || has(TXN + "joined.JoinedConnections")))),
-                    new Setting(
-                            caches, () -> Boolean.parseBoolean(environment.getProperty(caches, "true")), () -> false),
+                    property("distlock.txn.caches.enabled", true, () -> false),
                     property("distlock.txn.messages.enabled", false, () -> false),
                     property("distlock.txn.http.server.tomcat-command-threads", true, () -> false));
         }
@@ -137,7 +135,7 @@ public record BuildTimeSettings(String values) implements BeanFactoryPostProcess
         }
 
         private boolean isOn(String property, boolean byDefault) {
-            return BooleanProperty.read(environment, property).orElse(byDefault);
+            return ValueBindHandler.booleanOf(environment, property).orElse(byDefault);
         }
 
         private List<String> services() {

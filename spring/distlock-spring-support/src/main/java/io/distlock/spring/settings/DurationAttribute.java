@@ -3,7 +3,6 @@ package io.distlock.spring.settings;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -16,13 +15,15 @@ import java.util.function.Function;
 public record DurationAttribute(String name, String place, Function<Duration, ?> rule, Problems problems) {
 
     /**
-     * Reads the text as {@link DurationText} does, and warns of a number without a unit.
+     * Reads the text as {@link DurationText} does, and reports a number without a unit.
      *
      * @param refusal makes the exception for a text that is no duration or out of range, of the problem and what to do
      */
     public Duration parse(String text, BiFunction<String, String, ? extends RuntimeException> refusal) {
         String typed = "%s = \"%s\"".formatted(name, text);
-        Optional<String> missingUnit = DurationText.missingUnit(text).map(advice -> typed + " " + advice);
+        DurationText.bareNumber(text)
+                .ifPresent(number -> problems.reportAtStartup(
+                        AnnotationProblem.DURATION_WITHOUT_UNIT, place, typed, number, number));
         Duration duration;
         try {
             duration = DurationText.parse(text);
@@ -33,10 +34,8 @@ public record DurationAttribute(String name, String place, Function<Duration, ?>
             rule.apply(duration);
         } catch (IllegalArgumentException e) {
             throw refusal.apply(
-                    typed + ": " + DurationText.readable(String.valueOf(e.getMessage())),
-                    missingUnit.map(advice -> advice + ".").orElse("Change the annotation."));
+                    typed + ": " + DurationText.readable(String.valueOf(e.getMessage())), "Change the annotation.");
         }
-        missingUnit.ifPresent(advice -> problems.report(AnnotationProblem.DURATION_WITHOUT_UNIT, place, advice));
         return duration;
     }
 }

@@ -16,7 +16,7 @@ public class DurationBindingConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ConfigurationPropertiesBindHandlerAdvisor distlockDurationBinding(BeanFactory beans) {
-        return parent -> new YamlValueBindHandler(
+        return parent -> new ValueBindHandler(
                 new DurationBindHandler(new SectionBindHandler(parent), ApplicationProblems.of(beans)));
     }
 

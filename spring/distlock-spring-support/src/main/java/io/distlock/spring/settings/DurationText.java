@@ -18,13 +18,11 @@ public final class DurationText {
     public static final String HELP = "Write a number and its unit, as 500ms, 30s or 5m; or PT30S.";
 
     private static final Pattern SPACES = Pattern.compile("(?U)\\s+");
-    private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
+    private static final Pattern NUMBER = Pattern.compile("[+-]?0*[1-9]\\d*");
 
     /** The digits are bounded because {@link BigDecimal} parses them in quadratic time. No duration needs more. */
     private static final Pattern DECIMAL =
             Pattern.compile("(?i)([+-]?\\d{1,99}(?:\\.\\d{1,99})?)(ms|s|m|h|d)(?:(?<=m)in)?");
-
-    private static final Pattern ZERO = Pattern.compile("[+-]?0+");
 
     private static final Pattern ISO =
             Pattern.compile("\\bPT(?=-?\\d)(?:-?\\d+H)?(?:-?\\d+M)?(?:-?\\d+(?:\\.\\d+)?S)?\\b");
@@ -48,13 +46,9 @@ public final class DurationText {
         }
     }
 
-    /** What to tell the author of a number without a unit. Empty if there is one, and for 0, which is the same in all units. */
-    public static Optional<String> missingUnit(String text) {
-        String number = compact(text);
-        return NUMBER.matcher(number).matches() && !ZERO.matcher(number).matches()
-                ? Optional.of("has no unit, so it is milliseconds: write %1$sms if that is meant, or %1$ss for seconds"
-                        .formatted(number))
-                : Optional.empty();
+    /** Returns the number if the text has no unit. Empty for 0, which is the same in all units. */
+    static Optional<String> bareNumber(String text) {
+        return Optional.of(compact(text)).filter(NUMBER.asMatchPredicate());
     }
 
     /** The message with its durations as one would type them: {@code PT0.03S} becomes {@code 30ms}. */

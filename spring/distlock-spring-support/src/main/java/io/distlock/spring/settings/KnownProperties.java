@@ -75,6 +75,11 @@ final class KnownProperties {
         return known;
     }
 
+    /** The number of elements at the start of a name that can identify its module. */
+    static int prefixLengthOf(String name) {
+        return MODULES.keySet().stream().anyMatch(name::startsWith) ? 3 : 2;
+    }
+
     /** A shaded jar keeps only one metadata file, so any name below the prefixes of the others may be valid. */
     private static void addModulesWithoutMetadata(List<KnownProperty> known, ClassLoader loader) {
         MODULES.forEach((prefix, type) -> {
@@ -104,7 +109,7 @@ final class KnownProperties {
         } else if (raw.isRecord()) {
             addComponents(known, name, raw);
         } else {
-            known.add(new KnownProperty(name, raw == String.class || Collection.class.isAssignableFrom(raw)));
+            known.add(new KnownProperty(name, Collection.class.isAssignableFrom(raw)));
         }
     }
 

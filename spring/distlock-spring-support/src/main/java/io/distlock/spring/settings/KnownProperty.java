@@ -1,6 +1,7 @@
 package io.distlock.spring.settings;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The name of a property that is bound.
@@ -29,6 +30,18 @@ record KnownProperty(String name, boolean acceptsList) {
         return key < 0
                 ? NearestName.of(withoutSeparators(other), List.of(own)).isPresent()
                 : withoutSeparators(other).startsWith(own.substring(0, key));
+    }
+
+    /**
+     * Whether the other name is this one without one of its sections. The prefix of its module does not count, because a
+     * name without that prefix can belong to a module whose metadata is absent.
+     */
+    boolean addsSectionTo(String other) {
+        List<String> own = List.of(NearestName.uniform(name).split("\\.", -1));
+        return IntStream.range(KnownProperties.prefixLengthOf(name), own.size() - 1)
+                .mapToObj(omitted -> String.join(".", own.subList(0, omitted)) + "."
+                        + String.join(".", own.subList(omitted + 1, own.size())))
+                .anyMatch(NearestName.uniform(other)::equals);
     }
 
     /** This name with the map keys of another one. */

@@ -16,7 +16,7 @@ final class OnSwitchCondition extends SpringBootCondition {
         MergedAnnotation<ConditionalOnSwitch> annotation =
                 metadata.getAnnotations().get(ConditionalOnSwitch.class);
         String name = annotation.getString("value");
-        Optional<Boolean> value = BooleanProperty.read(context.getEnvironment(), name);
+        Optional<Boolean> value = ValueBindHandler.booleanOf(context.getEnvironment(), name);
         boolean matches = value.map(found -> found == annotation.getBoolean("havingValue"))
                 .orElse(annotation.getBoolean("matchIfMissing"));
         return new ConditionOutcome(

@@ -19,8 +19,6 @@ import org.springframework.core.convert.ConverterNotFoundException;
  */
 final class SectionBindHandler extends AbstractBindHandler {
 
-    private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("distlock");
-
     SectionBindHandler(BindHandler parent) {
         super(parent);
     }
@@ -29,7 +27,10 @@ final class SectionBindHandler extends AbstractBindHandler {
     public @Nullable Object onFailure(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
         Class<?> type = target.getType().resolve();
-        if (error instanceof ConverterNotFoundException && type != null && type.isRecord() && OURS.isAncestorOf(name)) {
+        if (error instanceof ConverterNotFoundException
+                && type != null
+                && type.isRecord()
+                && ValueBindHandler.ROOT.isAncestorOf(name)) {
             // the value may be a secret
             throw new ConfigurationException(
                     "%s has a value, and is a section with settings of its own".formatted(name),

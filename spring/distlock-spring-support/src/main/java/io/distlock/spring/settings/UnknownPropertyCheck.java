@@ -1,36 +1,36 @@
 package io.distlock.spring.settings;
 
-import io.distlock.diagnostics.ActionPolicy;
+import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Reports properties below {@code distlock} that nothing binds and no placeholder refers to. Runs before beans are created, because a
- * misspelled name often explains a later failure. Never reports values, which may be secrets.
+ * Reports properties below {@code distlock} that nothing binds and no placeholder refers to. It rejects those that are misspellings of a known
+ * name, and warns of the others, which may be meant for another service or release. Runs before beans are created, because a misspelled name
+ * often explains a later failure. Never reports values, which may be secrets.
  */
 final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
     private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
     private static final Pattern NAME = Pattern.compile("(?i)distlock[._\\[].*[a-z0-9].*");
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+    private static final Pattern INDEX = Pattern.compile("\\[\\d+]$");
 
     private final ConfigurableEnvironment environment;
 
@@ -44,8 +44,10 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             return;
         }
         List<KnownProperty> known = new ArrayList<>(KnownProperties.ofBeans(beans));
-        List<Entry> candidates = entries()
-                .filter(entry -> NAME.matcher(entry.name()).matches() && !entry.isIn(known))
+        List<Candidate> candidates = PropertyEntry.allOf(environment)
+                .filter(entry -> NAME.matcher(entry.name()).matches())
+                .map(Candidate::new)
+                .filter(candidate -> !candidate.isIn(known))
                 .toList();
         if (candidates.isEmpty()) {
             return;
@@ -58,47 +60,48 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             return;
         }
         known.addAll(documented);
-        String unknown = candidates.stream()
-                .filter(entry -> !entry.isIn(known) && entry.isMeantFor(known))
-                .filter(entry -> !entry.isEmpty() && !isReferenced(entry))
-                .map(entry -> entry.describe(known))
-                .distinct()
-                .collect(Collectors.joining(" "));
-        if (!unknown.isEmpty()) {
-            ApplicationProblems.of(beans).reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, unknown);
+        report(
+                candidates.stream()
+                        .filter(candidate -> !candidate.isIn(known) && candidate.isMeantFor(known))
+                        .filter(candidate ->
+                                !candidate.isEmpty() && !candidate.entry().isReferencedIn(environment))
+                        .toList(),
+                known,
+                beans);
+    }
+
+    private static void report(List<Candidate> unknown, List<KnownProperty> known, ListableBeanFactory beans) {
+        Problems problems = ApplicationProblems.of(beans);
+        Set<String> unused = new LinkedHashSet<>();
+        for (Candidate candidate : unknown) {
+            Optional<String> intended = candidate.entry().isOfProcess() ? Optional.empty() : candidate.intended(known);
+            if (intended.isEmpty()) {
+                unused.add("%s is not a known property and has no effect; the nearest name is %s."
+                        .formatted(candidate.label(), candidate.nearest(known)));
+            } else if (!candidate.entry().isReferencedIn(beans)) {
+                problems.reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, candidate.label(), intended.get());
+            }
+        }
+        if (!unused.isEmpty()) {
+            problems.reportAtStartup(ConfigProblem.UNUSED_PROPERTY, String.join(" ", unused));
         }
     }
 
-    private Stream<Entry> entries() {
-        return environment.getPropertySources().stream()
-                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
-                        ? Stream.of(listed.getPropertyNames()).map(name -> new Entry(source, name))
-                        : Stream.empty());
-    }
-
-    private boolean isReferenced(Entry entry) {
-        return entries()
-                .flatMap(other -> PLACEHOLDER.matcher(other.rawValue()).results())
-                .map(placeholder -> KnownProperty.withoutSeparators(placeholder.group(1)))
-                .anyMatch(KnownProperty.withoutSeparators(entry.name())::equals);
-    }
-
-    private record Entry(PropertySource<?> source, String name) {
+    private record Candidate(PropertyEntry entry) {
 
         boolean isIn(List<KnownProperty> known) {
-            List<String> elements = elements();
-            return name.equals(ActionPolicy.STRICT)
-                    || known.stream()
-                            .anyMatch(property ->
-                                    isVariable() ? property.matchesVariable(name) : property.matches(elements));
+            List<String> elements = elementsOf(entry.name());
+            return known.stream()
+                    .anyMatch(property ->
+                            isVariable() ? property.matchesVariable(entry.name()) : property.matches(elements));
         }
 
         /** Other tools also define variables and system properties with this prefix, as Kubernetes does for each service. */
         boolean isMeantFor(List<KnownProperty> known) {
-            if (known.stream().anyMatch(property -> property.resembles(name))) {
+            if (known.stream().anyMatch(property -> property.resembles(entry.name()))) {
                 return true;
             }
-            if (source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {
+            if (entry.isSystemProperty()) {
                 String section = elements().stream().limit(2).collect(Collectors.joining(".", "", "."));
                 return known.stream().anyMatch(property -> property.name().startsWith(section));
             }
@@ -107,41 +110,54 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
         /** YAML turns a section without content into a property. */
         boolean isEmpty() {
-            return rawValue().isEmpty() || rawValue().equals("{}");
+            return entry.rawValue().isEmpty() || entry.rawValue().equals("{}");
         }
 
-        /** Does not call the suppliers of dynamic properties, which may start containers. */
-        String rawValue() {
-            return Objects.toString(
-                    source instanceof MapPropertySource map ? map.getSource().get(name) : source.getProperty(name), "");
+        /** The name, which is the same for all elements of a list. */
+        String label() {
+            return INDEX.matcher(entry.name()).replaceFirst("[*]");
         }
 
-        String describe(List<KnownProperty> known) {
+        /** The known name from which this one differs by typing errors, or by a missing section. */
+        Optional<String> intended(List<KnownProperty> known) {
+            // No edit distance relates the word to its abbreviation.
+            String typed = String.join(".", elements()).replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
+            return NearestName.of(typed, namesOf(known)).or(() -> known.stream()
+                    .filter(property -> property.addsSectionTo(typed))
+                    .map(KnownProperty::name)
+                    .findFirst());
+        }
+
+        String nearest(List<KnownProperty> known) {
             List<String> elements = elements();
-            List<String> names = known.stream()
-                    .map(property -> property.withKeysOf(elements))
-                    .toList();
+            List<String> names = namesOf(known);
             // A name under a wrong section usually keeps its last element.
             String last = NearestName.uniform("." + elements.get(elements.size() - 1));
             List<String> sameEnding = names.stream()
                     .filter(other -> NearestName.uniform(other).endsWith(last))
                     .toList();
-            // No edit distance relates the word to its abbreviation.
-            String typed = String.join(".", elements).replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
-            return "%s is not a known property and has no effect; the nearest name is %s."
-                    .formatted(
-                            name,
-                            NearestName.of(typed, names)
-                                    .or(() -> NearestName.closest(typed, sameEnding))
-                                    .or(() -> NearestName.closest(typed, names))
-                                    .orElseThrow());
+            return intended(known)
+                    .or(() ->
+                            NearestName.closest(String.join(".", elements), sameEnding.isEmpty() ? names : sameEnding))
+                    .orElseThrow();
+        }
+
+        private List<String> namesOf(List<KnownProperty> known) {
+            List<String> elements = elements();
+            return known.stream().map(property -> property.withKeysOf(elements)).toList();
         }
 
         private boolean isVariable() {
-            return source instanceof SystemEnvironmentPropertySource && !name.contains(".");
+            return entry.source() instanceof SystemEnvironmentPropertySource
+                    && !entry.name().contains(".");
         }
 
+        /** The elements of the name, without the index of a list. */
         private List<String> elements() {
+            return elementsOf(INDEX.matcher(entry.name()).replaceFirst(""));
+        }
+
+        private List<String> elementsOf(String name) {
             ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, isVariable() ? '_' : '.');
             return IntStream.range(0, parsed.getNumberOfElements())
                     .mapToObj(i -> parsed.getElement(i, ConfigurationPropertyName.Form.DASHED)

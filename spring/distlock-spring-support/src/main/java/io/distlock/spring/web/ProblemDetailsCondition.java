@@ -1,10 +1,10 @@
 package io.distlock.spring.web;
 
-import io.distlock.spring.settings.BooleanProperty;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -19,7 +19,7 @@ public final class ProblemDetailsCondition extends SpringBootCondition {
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
         for (String name : List.of("spring.mvc.problemdetails.enabled", "spring.webflux.problemdetails.enabled")) {
-            if (BooleanProperty.read(context.getEnvironment(), name).orElse(false)) {
+            if (Binder.get(context.getEnvironment()).bind(name, Boolean.class).orElse(false)) {
                 return ConditionOutcome.match(MESSAGE.foundExactly(name));
             }
         }

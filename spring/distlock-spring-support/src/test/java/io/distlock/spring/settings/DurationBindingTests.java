@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.spring.ConfigurationException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -26,11 +28,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 class DurationBindingTests {
 
-    private final ApplicationContextRunner runner =
-            new ApplicationContextRunner().withUserConfiguration(DurationBindingConfiguration.class, Both.class);
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withUserConfiguration(DurationBindingConfiguration.class, DiagnosticsConfiguration.class, Both.class);
 
     @ParameterizedTest
-    @ValueSource(strings = {"30s", "30 s", "30S", "30 S ", "PT30S", "pt30s", "30000", "30000 ms", "${thirty}"})
+    @ValueSource(strings = {"30s", "30 s", "30S", "30 S ", "PT30S", "pt30s", "30000 ms", "${thirty}"})
     void durationsAreReadAsPeopleWriteThem(String text) {
         runner.withPropertyValues("thirty=30 s", "distlock.test.lease-time=" + text)
                 .run(context ->
@@ -68,19 +70,20 @@ class DurationBindingTests {
     }
 
     @Test
-    void numberWithoutUnitIsMillisecondsAndWarnedOf(CapturedOutput output) {
-        runner.withPropertyValues("distlock.test.lease-time=500")
+    void numberWithoutUnitIsMillisecondsIfAccepted(CapturedOutput output) {
+        runner.withPropertyValues(
+                        "distlock.test.lease-time=500", "distlock.diagnostics.warn=config.duration-without-unit")
                 .run(context ->
                         assertThat(context.getBean(Ours.class).leaseTime()).isEqualTo(Duration.ofMillis(500)));
 
         assertThat(output)
                 .containsOnlyOnce(ConfigProblem.DURATION_WITHOUT_UNIT.tag())
-                .contains("distlock.test.lease-time=500", "write 500ms if that is meant, or 500s for seconds");
+                .contains("distlock.test.lease-time=500", "Write 500ms if that is meant, or 500s for seconds");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0", "5s"})
-    void clearTextsAreNotWarnedOf(String text, CapturedOutput output) {
+    @ValueSource(strings = {"0", "00", "", "5s"})
+    void clearTextsPass(String text, CapturedOutput output) {
         runner.withPropertyValues("distlock.test.locks.stock.wait-time=" + text)
                 .run(context -> assertThat(context).hasNotFailed());
 
@@ -88,23 +91,40 @@ class DurationBindingTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "distlock.test.lease-time=30, write 30ms if that is meant, or 30s for seconds",
-        "distlock.test.lease-time=30ms, Change it",
-        "distlock.test.lease-time=soon, Write a number and its unit"
-    })
-    void refusalNamesThePropertyAndWhatWasTyped(String property, String action) {
-        runner.withPropertyValues(property).run(refused(failure -> {
-            assertThat(failure).hasMessageStartingWith(property);
-            assertThat(failure.action()).contains(action);
-        }));
+    @ValueSource(strings = {"500", "+500", "5 00", "${number}"})
+    void numberWithoutUnitIsRejected(String text) {
+        runner.withPropertyValues("number=500", "distlock.test.lease-time=" + text)
+                .run(refused(failure -> {
+                    assertThat(failure)
+                            .hasMessageStartingWith("distlock.test.lease-time=")
+                            .hasMessageEndingWith(ConfigProblem.DURATION_WITHOUT_UNIT.tag());
+                    assertThat(failure.action()).contains("500ms if that is meant", "500s for seconds");
+                }));
     }
 
     @Test
-    void refusalLeavesOutOthersOfTheSameValue() {
-        runner.withPropertyValues("distlock.test.lease-time=30", "distlock.test.poll-interval=30")
-                .run(refused(failure -> assertThat(failure)
-                        .hasMessage("distlock.test.lease-time=30: leaseTime is 30ms, must be at least 100ms")));
+    void numberWithADeclaredUnitPasses() {
+        runner.withPropertyValues("distlock.test.grace=5")
+                .run(context -> assertThat(context.getBean(Ours.class).grace()).hasSeconds(5));
+    }
+
+    @Test
+    void missingUnitIsReportedAlsoIfTheValueIsOutOfRange(CapturedOutput output) {
+        runner.withPropertyValues("distlock.test.lease-time=30")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("must be at least"));
+
+        assertThat(output).contains("distlock.test.lease-time=30 has no unit", "30s for seconds");
+    }
+
+    @Test
+    void textThatIsNoDurationFailsWithItsProperty() {
+        runner.withPropertyValues("distlock.test.lease-time=soon").run(context -> assertThat(context)
+                .getFailure()
+                .cause()
+                .isInstanceOfSatisfying(BindException.class, failure -> {
+                    assertThat(failure.getName()).hasToString("distlock.test.lease-time");
+                    assertThat(failure.getProperty().getValue()).isEqualTo("soon");
+                }));
     }
 
     @Test
@@ -129,7 +149,8 @@ class DurationBindingTests {
     record Ours(
             @DefaultValue("30s") Duration leaseTime,
             @DefaultValue("1s") Duration pollInterval,
-            @DefaultValue Map<String, Lock> locks) {
+            @DefaultValue Map<String, Lock> locks,
+            @DefaultValue("1s") @DurationUnit(ChronoUnit.SECONDS) Duration grace) {
 
         Ours {
             if (leaseTime.toMillis() < 100) {

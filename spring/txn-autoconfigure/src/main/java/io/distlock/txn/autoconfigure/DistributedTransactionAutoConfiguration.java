@@ -2,7 +2,6 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
-import io.distlock.spring.LibraryHook;
 import io.distlock.spring.ProcessName;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.settings.ConditionalOnSwitch;
@@ -12,7 +11,6 @@ import io.distlock.txn.engine.TransactionListener;
 import io.distlock.txn.history.OutcomeHistory;
 import io.distlock.txn.spi.TransactionParticipant;
 import java.time.InstantSource;
-import java.util.EnumSet;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -43,10 +41,15 @@ public final class DistributedTransactionAutoConfiguration {
     private static final int AFTER_OTHERS = 1000;
 
     @Bean
+    LibraryHookCheck distlockLibraryHookCheck(ListableBeanFactory beans, Environment environment) {
+        return new LibraryHookCheck(beans, environment);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     TransactionEngines transactionEngines(
             DistributedTransactionProperties properties,
-            Environment environment,
+            ConfigurableEnvironment environment,
             ListableBeanFactory beans,
             ObjectProvider<DecisionLogFactory> factories,
             ObjectProvider<TransactionParticipant> participants,
@@ -54,9 +57,10 @@ public final class DistributedTransactionAutoConfiguration {
             ObjectProvider<TransactionListener> listeners,
             ObjectProvider<TransactionEngineCustomizer> customizers) {
         Problems problems = ApplicationProblems.of(beans);
+        if (properties.services().isEmpty()) {
+            new MisplacedServices(environment, beans).check(problems);
+        }
         IncompleteSettings.check(properties, environment, problems);
-        EnumSet.complementOf(EnumSet.of(LibraryHook.REDISSON_CLIENT))
-                .forEach(hook -> hook.check(getClass().getClassLoader(), problems));
         VirtualThreads virtualThreads =
                 new VirtualThreads(environment, Runtime.version().feature());
         virtualThreads.checkDriver(getClass().getClassLoader(), problems);

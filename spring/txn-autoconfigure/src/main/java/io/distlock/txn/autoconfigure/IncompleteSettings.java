@@ -2,16 +2,9 @@ package io.distlock.txn.autoconfigure;
 
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.CallProblem;
-import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.ConfiguredProperties;
-import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.ValueBindHandler;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -23,21 +16,15 @@ final class IncompleteSettings {
     private static final String TRANSPORT = "io.distlock.txn.transport.ServiceBranches";
     private static final List<String> DETAILS = List.of("services", "targets", "secret", "keys");
 
-    private static final Pattern SERVICES = Pattern.compile("(?i)((?:.*[._])?txn[._]services)(?:\\[\\d+]|_\\d+_?)?");
-
     private IncompleteSettings() {}
 
     static void check(DistributedTransactionProperties properties, Environment environment, Problems problems) {
-        if (properties.services().isEmpty()) {
-            misplacedServices(environment)
-                    .ifPresent(name -> problems.report(TransactionProblem.MISPLACED_SERVICES, name));
-        }
         if (ServiceList.areReachable(environment)
                 && !ClassUtils.isPresent(TRANSPORT, IncompleteSettings.class.getClassLoader())) {
             problems.report(CallProblem.MISSING_MODULE);
         }
         if (!properties.services().isEmpty()
-                || BooleanProperty.read(environment, ENABLED).isPresent()) {
+                || ValueBindHandler.booleanOf(environment, ENABLED).isPresent()) {
             return;
         }
         if (StringUtils.hasText(properties.secret())) {
@@ -51,20 +38,5 @@ final class IncompleteSettings {
                 .filter(name -> ConfiguredProperties.isSet(name, environment))
                 .findFirst()
                 .ifPresent(name -> problems.report(CallProblem.NOT_ENABLED, name));
-    }
-
-    private static Optional<String> misplacedServices(Environment environment) {
-        if (!(environment instanceof ConfigurableEnvironment configurable)) {
-            return Optional.empty();
-        }
-        return configurable.getPropertySources().stream()
-                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
-                        ? Stream.of(listed.getPropertyNames())
-                        : Stream.empty())
-                .map(SERVICES::matcher)
-                .filter(Matcher::matches)
-                .map(name -> name.group(1))
-                .filter(name -> !name.replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY))
-                .findFirst();
     }
 }

@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
-import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.ValueBindHandler;
 import org.springframework.core.env.Environment;
 
 /** How the application's databases take part in distributed transactions, according to its properties. */
@@ -17,10 +17,11 @@ public enum Integration {
     }
 
     public static Integration of(Environment environment) {
-        if (BooleanProperty.read(environment, "distlock.txn.xa.enabled").orElse(false)) {
+        if (ValueBindHandler.booleanOf(environment, "distlock.txn.xa.enabled").orElse(false)) {
             return JTA;
         }
-        if (!BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true)) {
+        if (!ValueBindHandler.booleanOf(environment, "distlock.txn.local.enabled")
+                .orElse(true)) {
             return NONE;
         }
         return ServiceList.areListed(environment) ? JOINED : LOCAL;

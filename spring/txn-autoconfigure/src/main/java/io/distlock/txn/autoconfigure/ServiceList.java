@@ -1,6 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
-import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.ValueBindHandler;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -31,7 +31,8 @@ public final class ServiceList {
 
     /** Whether transactions are propagated to other services and accepted from them. */
     public static boolean areReachable(Environment environment) {
-        return BooleanProperty.read(environment, "distlock.txn.http.enabled").orElseGet(() -> areListed(environment));
+        return ValueBindHandler.booleanOf(environment, "distlock.txn.http.enabled")
+                .orElseGet(() -> areListed(environment));
     }
 
     /** Whether the test support lets mocks and stubs replace the other services. */

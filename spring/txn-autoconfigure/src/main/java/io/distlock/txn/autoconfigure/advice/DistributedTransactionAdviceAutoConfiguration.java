@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.advice;
 
 import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
 import io.distlock.txn.autoconfigure.ServiceList;
@@ -147,9 +147,9 @@ public final class DistributedTransactionAdviceAutoConfiguration {
             ObjectProvider<DecisionCarrier> carriers,
             ObjectProvider<DistributedTransactionProperties> properties,
             BeanFactory beans) {
-        boolean enabled =
-                BooleanProperty.read(environment, "distlock.txn.local.enabled").orElse(true)
-                        && !ServiceList.joinConnections(environment);
+        boolean enabled = ValueBindHandler.booleanOf(environment, "distlock.txn.local.enabled")
+                        .orElse(true)
+                && !ServiceList.joinConnections(environment);
         Set<String> excluded = Binder.get(environment)
                 .bind("distlock.txn.local.excluded-managers", Bindable.setOf(String.class))
                 .orElse(Set.of());

@@ -1,8 +1,8 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
 import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.spring.settings.BooleanProperty;
 import io.distlock.spring.settings.ConditionalOnSwitch;
+import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.txn.autoconfigure.tcc.TccProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.BeanFactory;
@@ -36,7 +36,8 @@ public final class IdempotencyAutoConfiguration {
     static IdempotentValidator idempotentValidator(ConfigurableListableBeanFactory beans, Environment environment) {
         return new IdempotentValidator(
                 beans,
-                BooleanProperty.read(environment, IdempotencyProperties.ENABLED).orElse(false),
+                ValueBindHandler.booleanOf(environment, IdempotencyProperties.ENABLED)
+                        .orElse(false),
                 ApplicationProblems.of(beans));
     }
 

@@ -5,6 +5,7 @@ import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.spring.jdbc.DataSourceKind;
 import io.distlock.spring.jdbc.TransparentDataSource;
 import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.database.Route;
 import io.distlock.txn.autoconfigure.database.XaProperties;
@@ -36,6 +37,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.PriorityOrdered;
@@ -251,7 +254,9 @@ final class JoinedDataSources
 
     /** A data source can be created before the properties bean can. */
     private XaProperties bindProperties() {
-        return Binder.get(Objects.requireNonNull(environment)).bindOrCreate("distlock.txn.xa", XaProperties.class);
+        return Binder.get(Objects.requireNonNull(environment))
+                .bindOrCreate(
+                        "distlock.txn.xa", Bindable.of(XaProperties.class), new ValueBindHandler(BindHandler.DEFAULT));
     }
 
     /** Records which beans lead to one pool, once other post-processors have decorated them. */

@@ -45,7 +45,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
     public boolean isConfigured() {
         boolean isConfigured = clients.exists() || !details.getConnectString().isEmpty();
         if (!isConfigured && clients.existsInParent()) {
-            problems.report(
+            problems.reportAtStartup(
                     ConfigProblem.CURATOR_IN_PARENT,
                     "distlock.txn.log.type",
                     "distlock.txn.log.zookeeper.connect-string");

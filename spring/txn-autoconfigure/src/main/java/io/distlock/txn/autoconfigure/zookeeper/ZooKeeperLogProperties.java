@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -22,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("distlock.txn.log.zookeeper")
 public record ZooKeeperLogProperties(
-        @Nullable String connectString,
+        @DefaultValue List<String> connectString,
         @Nullable String client,
         @DefaultValue("distlock") String rootNode,
         @DefaultValue("10s") Duration sessionTimeout,
@@ -39,7 +40,7 @@ public record ZooKeeperLogProperties(
 
     /** Empty if there are none. */
     String servers() {
-        return connectString == null ? "" : connectString.trim();
+        return String.join(",", connectString).strip();
     }
 
     private static void requireMillis(String name, Duration value) {

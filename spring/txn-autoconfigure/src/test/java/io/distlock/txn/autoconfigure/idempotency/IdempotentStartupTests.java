@@ -120,8 +120,8 @@ class IdempotentStartupTests {
     }
 
     @Test
-    void retentionWithoutAUnitFailsStartup() {
-        runner.withPropertyValues("distlock.txn.idempotency.retention=24")
+    void retentionBelowTheMinimumFailsStartup() {
+        runner.withPropertyValues("distlock.txn.idempotency.retention=24ms")
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("retention is 24 ms"));
     }
 

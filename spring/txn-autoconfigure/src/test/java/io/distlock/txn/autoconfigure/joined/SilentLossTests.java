@@ -71,15 +71,6 @@ class SilentLossTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"txn.services", "spring.distlock.txn.services", "distlok.txn.services"})
-    void listUnderAnotherPrefixWarns(String property, CapturedOutput output) {
-        runner.withPropertyValues(NO_SERVICES, property + "[0]=order", property + "[1]=stock")
-                .run(context -> assertThat(output)
-                        .containsOnlyOnce(TransactionProblem.MISPLACED_SERVICES.tag())
-                        .contains(property + " is set"));
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"distlock.txn.services=order", NO_SERVICES})
     void writeBesideAnotherLockLibraryWarns(String mode, CapturedOutput output) {
         withLocks.withPropertyValues(mode).run(context -> {

@@ -91,7 +91,7 @@ class QuorumLogTests {
     @Test
     void settingOutOfBoundsEndsTheStart() {
         runner.withPropertyValues("distlock.txn.log.quorum.lease=1ms")
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("lease is 1ms"));
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("lease is PT0.001S"));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.distlock.txn.autoconfigure.http.tomcat;
 
 import io.distlock.spring.LibraryInternals;
-import io.distlock.spring.settings.BooleanProperty;
+import io.distlock.spring.settings.ValueBindHandler;
 import org.apache.commons.logging.LogFactory;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -23,7 +23,7 @@ public final class OnCommandEndpointCondition extends SpringBootCondition implem
 
     @Override
     public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-        if (!BooleanProperty.read(context.getEnvironment(), PROPERTY).orElse(true)) {
+        if (!ValueBindHandler.booleanOf(context.getEnvironment(), PROPERTY).orElse(true)) {
             return ConditionOutcome.noMatch(PROPERTY + " is false");
         }
         boolean isSupported = LibraryInternals.of("Tomcat")

@@ -1,0 +1,75 @@
+package io.distlock.spring.settings;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.ClassUtils;
+
+/** The name of a property as one source spells it. */
+public record PropertyEntry(PropertySource<?> source, String name) {
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+
+    /** Returns the entries of all sources that can list their names, in order of precedence. */
+    public static Stream<PropertyEntry> allOf(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
+                        ? Stream.of(listed.getPropertyNames()).map(name -> new PropertyEntry(source, name))
+                        : Stream.empty());
+    }
+
+    /** Whether this is an environment variable or a system property, which other programs also define and read. */
+    public boolean isOfProcess() {
+        return source instanceof SystemEnvironmentPropertySource || isSystemProperty();
+    }
+
+    /** Whether a placeholder in another property refers to this one. */
+    public boolean isReferencedIn(ConfigurableEnvironment environment) {
+        return allOf(environment).anyMatch(other -> isReferencedIn(other.rawValue()));
+    }
+
+    /** Whether a placeholder in the class of a bean refers to this property, as in {@code @Value}. Reads the class file of every bean. */
+    public boolean isReferencedIn(ListableBeanFactory beans) {
+        return Stream.of(beans.getBeanDefinitionNames())
+                .flatMap(bean -> Stream.<Class<?>>ofNullable(beans.getType(bean, false)))
+                .map(type -> classFileOf(ClassUtils.getUserClass(type)))
+                .anyMatch(this::isReferencedIn);
+    }
+
+    boolean isSystemProperty() {
+        return source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+    }
+
+    /** Does not call the suppliers of dynamic properties, which may start containers. */
+    String rawValue() {
+        return Objects.toString(
+                source instanceof MapPropertySource map ? map.getSource().get(name) : source.getProperty(name), "");
+    }
+
+    private boolean isReferencedIn(String text) {
+        return PLACEHOLDER
+                .matcher(text)
+                .results()
+                .map(placeholder -> KnownProperty.withoutSeparators(placeholder.group(1)))
+                .anyMatch(KnownProperty.withoutSeparators(name)::equals);
+    }
+
+    private static String classFileOf(Class<?> type) {
+        try {
+            return new ClassPathResource(ClassUtils.getClassFileName(type), type)
+                    .getContentAsString(StandardCharsets.ISO_8859_1);
+        } catch (IOException generatedClass) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.distlock.txn.autoconfigure;
+
+import io.distlock.diagnostics.Problems;
+import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.settings.PropertyEntry;
+import io.distlock.spring.settings.ValueBindHandler;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Reports a list of services under another name than {@code distlock.txn.services}, for an application that has not set that property. */
+record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactory beans) {
+
+    private static final Pattern SERVICES =
+            Pattern.compile("(?i)((?:(?:.*[._])?txn|distlock)[._]services)(?:\\[0]|_0_?)?");
+
+    void check(Problems problems) {
+        PropertyEntry.allOf(environment).forEach(entry -> {
+            Matcher list = SERVICES.matcher(entry.name());
+            if (list.matches() && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {
+                problems.reportAtStartup(
+                        isMisplaced(entry) ? TransactionProblem.MISPLACED_SERVICES : TransactionProblem.UNUSED_SERVICES,
+                        list.group(1));
+            }
+        });
+    }
+
+    /** Whether nothing else reads the list, and the application has not chosen another way to propagate transactions, or none. */
+    private boolean isMisplaced(PropertyEntry entry) {
+        return !entry.isOfProcess()
+                && ValueBindHandler.booleanOf(environment, "distlock.txn.http.enabled")
+                        .isEmpty()
+                && !isBound(entry)
+                && !entry.isReferencedIn(environment)
+                && !entry.isReferencedIn(beans);
+    }
+
+    /** Spring Boot's own prefixes, such as {@code server}, have no such list. */
+    private boolean isBound(PropertyEntry entry) {
+        return Stream.of(beans.getBeanDefinitionNames()).anyMatch(bean -> {
+            Class<?> type = beans.getType(bean, false);
+            ConfigurationProperties bound = beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
+            return bound != null
+                    && type != null
+                    && entry.name().startsWith(bound.prefix() + ".")
+                    && !bound.prefix().matches("(distlock|spring)(\\..*)?")
+                    && !type.getName().startsWith("org.springframework.");
+        });
+    }
+}
