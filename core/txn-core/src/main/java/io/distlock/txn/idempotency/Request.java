@@ -12,27 +12,36 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of an idempotent method. It holds only digests, so that neither keys nor arguments are stored.
+ * A call of an idempotent method. Only digests are stored, neither keys nor arguments. Create it right before the claim, which may read
+ * the arguments again.
  *
- * <p>Earlier releases hash the fields of Avro and Protocol Buffers values, including their caches. Those digests are stored too, so that
- * instances of all releases recognize each other's requests.
- *
- * @param name of the operation
- * @param ids of its rows: the {@linkplain #idOf ID}, and that of earlier releases if it differs
- * @param fingerprint identifies the principal and arguments
- * @param stableFingerprint does so too, and stays the same when a class gains a field that has its default value
- * @param contentFingerprint as the stable one, but independent of those caches
+ * <p>A fingerprint stays the same when a class gains a field that has its default value, and ignores the caches of Avro and Protocol
+ * Buffers values. Stored rows can also have digests that count either, and this class recognizes them.
  */
-public record Request(
-        String name, List<String> ids, String fingerprint, String stableFingerprint, String contentFingerprint) {
+public final class Request {
 
-    /** A trailing field of the stored result, which earlier releases ignore. It is left out if both fingerprints are the same. */
+    /** An optional trailing field of a stored result, with the {@link Digest#withoutDefaults} of the call. */
     private static final String STABLE_FIELD = "request";
 
-    /** Another one, left out if it equals the stable fingerprint. */
+    /** Another one, with the {@link #fingerprint} of a row whose column has another digest. */
     private static final String CONTENT_FIELD = "requestContent";
 
     private static final int KEY_LENGTH_MAX = 255;
+
+    private final String name;
+    private final String id;
+    private final Optional<String> formerId;
+    private final List<@Nullable Object> data;
+    private final String fingerprint;
+
+    private Request(String name, String id, Optional<String> formerId, List<@Nullable Object> data) {
+        this.name = name;
+        this.id = id;
+        this.formerId = formerId;
+        this.data = data;
+        this.fingerprint = attempt(Digest::ofContentWithoutDefaults, name, data)
+                .orElseGet(() -> Digest.ofContent(subjectOf(name), data));
+    }
 
     /**
      * Describes a call.
@@ -48,15 +57,10 @@ public record Request(
             @Nullable String principal,
             List<? extends @Nullable Object> arguments) {
         String id = idOf(service, name, key);
-        String formerId = attempt(Digest::of, name, scoped(service, name, key)).orElse(id);
-        List<@Nullable Object> data = Arrays.asList(principal, arguments);
-        Optional<String> exact = attempt(Digest::of, name, data);
-        Optional<String> stable =
-                exact.map(own -> attempt(Digest::withoutDefaults, name, data).orElse(own));
-        String content = attempt(Digest::ofContentWithoutDefaults, name, data)
-                .orElseGet(() -> Digest.ofContent(subjectOf(name), data));
-        List<String> ids = id.equals(formerId) ? List.of(id) : List.of(id, formerId);
-        return new Request(name, ids, exact.orElse(content), stable.orElse(content), content);
+        Optional<String> formerId = key instanceof String
+                ? Optional.empty()
+                : attempt(Digest::of, name, scoped(service, name, key)).filter(other -> !other.equals(id));
+        return new Request(name, id, formerId, Arrays.asList(principal, arguments));
     }
 
     /** Identifies the service, operation and key, with the exceptions of {@link #of}. */
@@ -73,23 +77,32 @@ public record Request(
                         .isPresent();
     }
 
-    /** Returns the text to store for a result. */
-    String recordOf(String result) {
-        String text = stableFingerprint.equals(fingerprint)
-                ? result
-                : ArgumentRecord.append(result, STABLE_FIELD, stableFingerprint).orElse(result);
-        return contentFingerprint.equals(stableFingerprint)
-                ? text
-                : ArgumentRecord.append(text, CONTENT_FIELD, contentFingerprint).orElse(text);
+    /** The name of the operation. */
+    public String name() {
+        return name;
+    }
+
+    String id() {
+        return id;
+    }
+
+    /** Another ID under which the request may be stored, which counts the caches of a generated key. */
+    Optional<String> formerId() {
+        return formerId;
+    }
+
+    /** Identifies the principal and arguments. */
+    String fingerprint() {
+        return fingerprint;
     }
 
     /** Whether this call repeats the one that has stored a fingerprint and, unless it failed, a result. */
     boolean repeats(String storedFingerprint, @Nullable String storedResult) {
         Optional<String> stable = fieldOf(storedResult, STABLE_FIELD);
         String stored = stable.orElse(storedFingerprint);
-        return stored.equals(stableFingerprint)
-                || (stable.isEmpty() && stored.equals(fingerprint))
-                || fieldOf(storedResult, CONTENT_FIELD).orElse(stored).equals(contentFingerprint);
+        return fieldOf(storedResult, CONTENT_FIELD).orElse(stored).equals(fingerprint)
+                || hasDigest(Digest::withoutDefaults, stored)
+                || (stable.isEmpty() && hasDigest(Digest::of, stored));
     }
 
     /** Throws {@link InvalidIdempotencyKeyException} if a key, or a part of one, is missing or too long. */
@@ -106,6 +119,10 @@ public record Request(
                     "The idempotency key of '%s' has %d characters, and the limit is %d"
                             .formatted(name, text.length(), KEY_LENGTH_MAX));
         }
+    }
+
+    private boolean hasDigest(BiFunction<String, Object, String> digest, String stored) {
+        return attempt(digest, name, data).filter(stored::equals).isPresent();
     }
 
     private static Optional<String> fieldOf(@Nullable String result, String field) {

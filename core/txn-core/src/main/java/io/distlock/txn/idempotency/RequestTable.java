@@ -26,6 +26,9 @@ public final class RequestTable {
     /** A row can expire or be deleted between two statements. */
     private static final int ATTEMPTS_MAX = 3;
 
+    /** The retention of a row that only tests whether its ID is free. The next purge deletes it. */
+    private static final Duration ALREADY_EXPIRED = Duration.ofMinutes(-1);
+
     private static final String POSTGRES_CANCELLED = "57014";
     private static final String H2_CONCURRENT_UPDATE = "90131";
 
@@ -65,13 +68,13 @@ public final class RequestTable {
      */
     public Optional<String> claim(Request request, Duration retention, Duration waitTime, Runnable onMismatch)
             throws SQLException {
-        List<String> ids = request.ids();
-        Optional<String> result = claimRow(ids.get(0), request, retention, waitTime, onMismatch);
-        if (result.isEmpty() && ids.size() > 1) {
-            result = claimRow(ids.get(1), request, retention, waitTime, onMismatch);
-            if (result.isPresent()) { // an earlier release has run the call, and the new row must not stay empty
+        Optional<String> result = claimRow(request.id(), request, retention, waitTime, onMismatch);
+        if (result.isEmpty() && request.formerId().isPresent()) {
+            // A query would lock a gap on MySQL, or a predicate under SERIALIZABLE, and so conflict with other keys.
+            result = claimRow(request.formerId().get(), request, ALREADY_EXPIRED, waitTime, onMismatch);
+            if (result.isPresent()) { // the new row must not stay empty
                 try (PreparedStatement delete = prepare("DELETE FROM distlock_txn_request WHERE id = ?", waitTime)) {
-                    delete.setString(1, ids.get(0));
+                    delete.setString(1, request.id());
                     delete.executeUpdate();
                 }
             }
@@ -116,7 +119,7 @@ public final class RequestTable {
         }
         try (PreparedStatement select =
                 connection.prepareStatement("SELECT 1 FROM distlock_txn_request WHERE id = ? AND result IS NULL")) {
-            select.setString(1, request.ids().get(0));
+            select.setString(1, request.id());
             try (ResultSet row = select.executeQuery()) {
                 return !row.next();
             }
@@ -125,12 +128,10 @@ public final class RequestTable {
 
     /** Stores the result in the transaction that has claimed the key. The retention starts again, because the call may have outlasted it. */
     public void complete(Request request, String result, Duration retention) throws SQLException {
-        for (String id : request.ids()) {
-            if (!store(id, request.recordOf(result), retention)) {
-                throw new IllegalStateException(
-                        "The transaction of '%s' was rolled back while the method ran, for example by a deadlock whose exception it caught"
-                                .formatted(request.name()));
-            }
+        if (!store(request.id(), result, retention)) {
+            throw new IllegalStateException(
+                    "The transaction of '%s' was rolled back while the method ran, for example by a deadlock whose exception it caught"
+                            .formatted(request.name()));
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.DescriptorProtos.OneofDescriptorProto;
@@ -25,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.avro.SchemaBuilder;
@@ -41,7 +43,7 @@ class GeneratedRequestsTests {
     private static final Duration LONG = Duration.ofHours(1);
     private static final String RESULT = "{\"version\":1,\"arguments\":[1]}";
 
-    /** What the releases store for the key {@code text("a")} and the argument {@code new Event(text("tea"))}. */
+    /** Digests that include the caches, for the key {@code text("a")} and the argument {@code new Event(text("tea"))}. */
     private static final String RELEASED_ID = "33c23ac36c547cddbcc3a69142a023482420503355faa6329cec26c66fce1995";
 
     private static final String RELEASED_FINGERPRINT =
@@ -53,6 +55,15 @@ class GeneratedRequestsTests {
     record Event(CharSequence item) {}
 
     record Envelope(Message body) {}
+
+    record Counted(AtomicInteger reads) {
+
+        @JsonValue
+        String read() {
+            reads.incrementAndGet();
+            return "tea";
+        }
+    }
 
     GeneratedRequestsTests() throws SQLException {
         table.create();
@@ -136,20 +147,41 @@ class GeneratedRequestsTests {
         assertThat(runs(text("a"), new Event(text("tea")))).isFalse();
     }
 
+    /** The last release looks this ID up first, and compares this fingerprint with the column. */
     @Test
-    void releasedInstanceFindsItsRecord() throws SQLException {
+    void callIsStoredOnceByItsContent() throws SQLException {
         assertThat(runs(text("a"), new Event(text("tea")))).isTrue();
+        table.purge(10, LONG);
 
         try (PreparedStatement select =
-                connection.prepareStatement("SELECT fingerprint, result FROM distlock_txn_request WHERE id = ?")) {
-            select.setString(1, RELEASED_ID);
-            try (ResultSet row = select.executeQuery()) {
-                assertThat(row.next()).isTrue();
-                assertThat(row.getString(1)).isEqualTo(RELEASED_FINGERPRINT);
-                assertThat(row.getString(2))
-                        .contains("\"request\":\"75f1c2357dda732a1282b6c767370cc55778e113741cde11de007dd4c1dc4edf\"");
-            }
+                        connection.prepareStatement("SELECT id, fingerprint, result FROM distlock_txn_request");
+                ResultSet row = select.executeQuery()) {
+            assertThat(row.next()).isTrue();
+            assertThat(List.of(row.getString(1), row.getString(2), row.getString(3)))
+                    .containsExactly(
+                            "77abab2d3f9fcd8b361fd102348113a6da8121255fcdb6189e2b3ffad0b43926",
+                            "dbc0c0e2c7d9db69d2ca39de680d32d0b6e4c2932e444958658004d1eb3332c4",
+                            RESULT);
+            assertThat(row.next()).isFalse();
         }
+        assertThat(runs(text("a"), new Event(text("tea")))).isFalse();
+    }
+
+    @Test
+    void keysWhoseFieldsAreTheSameStayApart() throws SQLException {
+        assertThat(runs(Int32Value.of(1), "tea")).isTrue();
+
+        assertThat(runs(UInt32Value.of(1), "tea")).isTrue();
+    }
+
+    @Test
+    void argumentIsHashedOnceUnlessTheFingerprintDiffers() throws SQLException {
+        AtomicInteger reads = new AtomicInteger();
+
+        assertThat(runs("a", new Counted(reads))).isTrue();
+        assertThat(runs("a", new Counted(reads))).isFalse();
+
+        assertThat(reads).hasValue(2);
     }
 
     @Test

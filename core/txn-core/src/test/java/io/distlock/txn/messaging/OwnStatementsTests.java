@@ -35,7 +35,7 @@ class OwnStatementsTests {
     void callNoRoutineThatMayWrite(String product) throws SQLException {
         Connection connection = fake(Connection.class, product);
         LocalTransactions transactions = fake(LocalTransactions.class, product);
-        Request request = new Request("order", List.of("key"), "", "", "");
+        Request request = Request.of("shop", "order", "key", null, List.of());
         RequestTable requests = new RequestTable(connection);
         OutboxTable outbox = new OutboxTable("messages", transactions, MINUTE);
         TableConflicts conflicts = new TableConflicts(List::of, query -> query.on(connection));

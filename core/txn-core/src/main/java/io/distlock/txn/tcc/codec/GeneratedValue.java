@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The classes of Avro and Protocol Buffers that cache data in their fields. Reading their content leaves those caches alone, because the
- * digests of earlier releases include them.
+ * The classes of Avro and Protocol Buffers that cache data in their fields. Reading their content leaves those caches alone, because
+ * stored digests can include them.
  */
 enum GeneratedValue {
     AVRO_TEXT("org.apache.avro.util.Utf8"),
