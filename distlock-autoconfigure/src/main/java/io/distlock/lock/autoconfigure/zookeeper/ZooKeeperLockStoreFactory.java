@@ -13,11 +13,7 @@ import io.distlock.spring.UnresolvedPlaceholders;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.Version;
-import org.springframework.boot.ssl.SslBundle;
 
 /** Makes stores on the client of the application, or on a client of their own that lives as long as the store. Thread-safe. */
 final class ZooKeeperLockStoreFactory implements LockStoreFactory {
@@ -102,9 +98,6 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         if (isSecure()) {
             client.tls(details.getSslBundle());
         }
-        if (isSecure() || Boolean.getBoolean("zookeeper.client.secure")) {
-            requireHostNameCheck();
-        }
         return client.start();
     }
 
@@ -131,22 +124,8 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
                     "Set distlock.zookeeper.connect-string to host:port, or to several with commas between them; a path may"
                             + " follow the last.");
         }
-        if (isSecure()) {
-            ZooKeeperClientBuilder.requireTls(clients.classLoader());
-        }
-    }
-
-    /** ZooKeeper's client 3.6, which has no code for throttling, verifies host names only if it is given a trust store. */
-    private void requireHostNameCheck() {
-        SslBundle bundle = details.getSslBundle();
-        if (Stream.of(Code.values()).noneMatch(code -> code.name().equals("THROTTLEDOP"))
-                && (bundle == null || bundle.getStores().getTrustStore() == null)
-                && System.getProperty("zookeeper.ssl.trustStore.location", "").isEmpty()) {
-            throw new LockConfigurationException(
-                    "ZooKeeper's client %s does not verify the server's host name without a trust store"
-                            .formatted(Version.getVersion()),
-                    "Set distlock.zookeeper.ssl.bundle to an SSL bundle with a trust store, or upgrade the client to 3.9.5.");
-        }
+        ZooKeeperClientBuilder.validateTls(
+                isSecure(), details.getSslBundle(), "distlock.zookeeper.ssl.bundle", clients.classLoader());
     }
 
     private ZooKeeperLockStoreOptions options() {

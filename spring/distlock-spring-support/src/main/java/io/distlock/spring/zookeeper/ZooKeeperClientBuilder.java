@@ -9,11 +9,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.api.ACLProvider;
 import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Version;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -60,12 +63,22 @@ public final class ZooKeeperClientBuilder {
     }
 
     /**
-     * Looks for the libraries that TLS needs.
+     * Checks that a client can use TLS and verifies host names, if the settings or ZooKeeper's system property enable TLS.
      *
-     * @throws ConfigurationException if some are missing
+     * @param isEnabled whether the settings enable TLS
+     * @param bundleProperty the property that names the bundle, for the message
+     * @throws ConfigurationException if libraries are missing, or if the client would accept the certificate of any host
      */
-    public static void requireTls(@Nullable ClassLoader classLoader) {
-        if (!TLS_CLASSES.stream().allMatch(name -> ClassUtils.isPresent(name, classLoader))) {
+    public static void validateTls(
+            boolean isEnabled, @Nullable SslBundle bundle, String bundleProperty, @Nullable ClassLoader classLoader) {
+        if ((isEnabled || Boolean.getBoolean(ZKClientConfig.SECURE_CLIENT)) && !verifiesHostNames(bundle)) {
+            throw new ConfigurationException(
+                    "ZooKeeper's client %s does not verify the server's host name without a trust store"
+                            .formatted(Version.getVersion()),
+                    "Set %s to an SSL bundle with a trust store, or upgrade the client to 3.9.5."
+                            .formatted(bundleProperty));
+        }
+        if (isEnabled && !TLS_CLASSES.stream().allMatch(name -> ClassUtils.isPresent(name, classLoader))) {
             throw new ConfigurationException(
                     "TLS to ZooKeeper needs Netty, and parts of it are missing",
                     "Add io.netty:netty-handler, io.netty:netty-transport-classes-epoll and io.netty:netty-tcnative-classes,"
@@ -130,6 +143,13 @@ public final class ZooKeeperClientBuilder {
             files.ifPresent(TlsFiles::close);
             throw e;
         }
+    }
+
+    /** ZooKeeper's client 3.6, which has no code for throttling, verifies host names only if it is given a trust store. */
+    private static boolean verifiesHostNames(@Nullable SslBundle bundle) {
+        return Stream.of(Code.values()).anyMatch(code -> code.name().equals("THROTTLEDOP"))
+                || (bundle != null && bundle.getStores().getTrustStore() != null)
+                || !System.getProperty("zookeeper.ssl.trustStore.location", "").isEmpty();
     }
 
     private static TlsFiles writeFiles(SslBundle bundle) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs applications with the oldest supported Redisson, Resilience4j, Curator and ZooKeeper client, and with ElasticJob. */
@@ -190,6 +191,29 @@ class NeighborsIT {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "TRANSACTIONS, distlock.txn.log.zookeeper.ssl.bundle",
+        "CONSENSUS, distlock.consensus.nodes.a.ssl.bundle"
+    })
+    void logAndConsensusNeedATrustStoreToo(Starter starter, String bundleProperty, @TempDir Path directory)
+            throws IOException {
+        ZooKeeperTls server = own(ZooKeeperTls.start(directory));
+        startServers(starter, server.connectString());
+        properties.add(bundleProperty + "=zk");
+        Stream.of(server.bundle("zk"))
+                .filter(line -> line.contains(".keystore."))
+                .forEach(properties::add);
+        assertThat(run(starter.oldest()))
+                .contains("APPLICATION FAILED TO START", "does not verify the server's host name", bundleProperty)
+                .doesNotContain(PASSED);
+
+        properties.addAll(List.of(server.bundle("zk")));
+
+        assertThat(run(starter.oldest())).contains(PASSED);
+        assertThat(nodes(server.plainConnectString())).contains(starter.node);
+    }
+
+    @ParameterizedTest
     @EnumSource
     void starterWorksBeforeElasticJob(Starter starter) throws IOException {
         String ensemble = startServers(starter);
@@ -239,7 +263,10 @@ class NeighborsIT {
 
     /** Returns the connect string of ZooKeeper. */
     private String startServers(Starter starter) {
-        String ensemble = own(ZooKeeperNode.start()).connectString();
+        return startServers(starter, own(ZooKeeperNode.start()).connectString());
+    }
+
+    private String startServers(Starter starter, String ensemble) {
         properties.add("ensemble=" + ensemble);
         properties.add("distlock.zookeeper.connect-string=" + ensemble);
         properties.add("distlock.txn.log.zookeeper.connect-string=" + ensemble);
@@ -306,6 +333,7 @@ class NeighborsIT {
             List<String> dependencies = new ArrayList<>(List.of(ZOOKEEPER, starter(prefix)));
             if (this == CONSENSUS) {
                 dependencies.add("org.apache.curator:curator-framework:5.2.0");
+                dependencies.add("io.netty:netty-tcnative-classes:2.0.77.Final");
             }
             return new Project(prefix + "-oldest", dependencies, curator("5.2.0"), List.of(user));
         }

@@ -118,9 +118,9 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
                     "'%s' is not a valid ZooKeeper connect string".formatted(servers),
                     "Set distlock.txn.log.zookeeper.connect-string to host:port, or to several with commas between them.");
         }
-        if (details.getSslBundle() != null) {
-            ZooKeeperClientBuilder.requireTls(clients.classLoader());
-        }
+        SslBundle bundle = details.getSslBundle();
+        ZooKeeperClientBuilder.validateTls(
+                bundle != null, bundle, "distlock.txn.log.zookeeper.ssl.bundle", clients.classLoader());
     }
 
     private ZooKeeperDecisionLogOptions options(String process) {

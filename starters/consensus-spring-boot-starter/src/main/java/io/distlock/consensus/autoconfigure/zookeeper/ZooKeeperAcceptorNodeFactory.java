@@ -54,9 +54,11 @@ final class ZooKeeperAcceptorNodeFactory implements AcceptorNodeFactory {
                     "Set both distlock.consensus.nodes.%1$s.username and distlock.consensus.nodes.%1$s.password, or none."
                             .formatted(name));
         }
-        if (node.sslBundle() != null) {
-            ZooKeeperClientBuilder.requireTls(classLoader);
-        }
+        ZooKeeperClientBuilder.validateTls(
+                node.sslBundle() != null,
+                node.sslBundle(),
+                "distlock.consensus.nodes.%s.ssl.bundle".formatted(name),
+                classLoader);
         if (connectString(node).contains("@") || !ZooKeeperClientBuilder.isConnectString(connectString(node))) {
             throw new ConsensusConfigurationException(
                     "The url of consensus node '%s' is not the address of a ZooKeeper ensemble".formatted(name),
