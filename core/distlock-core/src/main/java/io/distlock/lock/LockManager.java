@@ -1,7 +1,6 @@
 package io.distlock.lock;
 
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -40,21 +39,13 @@ public interface LockManager {
      * <p>Inside a transaction, the auto-configured bean holds the lock until that transaction ends, even if the caller closes an enclosing
      * handle earlier. The commit fails if the lock was lost, and automatic fencing applies. Without a transaction, with {@link
      * ReleaseTime#AFTER_METHOD}, or on a manager that you create yourself (also through a {@code LockManagers} bean), the lock is released when the action returns. It does not wait
-     * for a future or publisher that the action returns. A decorator of the bean must delegate this method.
+     * for a future or publisher that the action returns.
      *
      * @throws LockNotAcquiredException if the lock was not acquired, so the action has not run
      * @throws LockLostException if the action has returned, but the lock was lost while it ran
      * @throws E what the action throws
      */
-    default <T extends @Nullable Object, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action)
-            throws E {
-        try (LockHandle handle = acquire(request);
-                LockContext.Scope scope = handle.bind()) {
-            T result = action.call();
-            handle.requireValid();
-            return result;
-        }
-    }
+    <T extends @Nullable Object, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action) throws E;
 
     /**
      * Waits for the lock for up to the request's {@code waitTime}. A slow store has at least 2 seconds for its first response.
@@ -87,30 +78,8 @@ public interface LockManager {
      * {@code keepIdle}, and after a crash until its lease expires. The quorum store can report a crashed holder until the next acquisition.
      *
      * @throws LockStoreException if the store did not respond
-     * @throws UnsupportedOperationException if a custom manager does not override this method
      */
-    default boolean isLocked(LockKey key) {
-        throw new UnsupportedOperationException(
-                "%s does not implement isLocked".formatted(getClass().getName()));
-    }
-
-    /**
-     * Runs an action under the lock, which is bound to the calling thread and closed when the action returns.
-     *
-     * @throws LockNotAcquiredException if the lock was not acquired, so the action has not run
-     * @throws LockLostException if the action has returned, but the lock was lost while it ran
-     * @throws Exception what the action throws
-     * @deprecated inside a transaction, it releases the lock before the commit. Use {@link #call} or {@link #run}
-     */
-    @Deprecated
-    default <T> T execute(LockRequest request, Callable<T> action) throws Exception {
-        try (LockHandle handle = acquire(request);
-                LockContext.Scope scope = handle.bind()) {
-            T result = action.call();
-            handle.requireValid();
-            return result;
-        }
-    }
+    boolean isLocked(LockKey key);
 
     /**
      * The action of {@link LockManager#run}.

@@ -91,40 +91,6 @@ public record LockRequest(
         }
     }
 
-    /** Creates a request without a release time. */
-    public LockRequest(
-            List<LockKey> keys,
-            LockMode mode,
-            Optional<Duration> waitTime,
-            Optional<Duration> leaseTime,
-            Optional<Duration> minHoldTime,
-            Optional<Duration> maxHoldTime,
-            Optional<Duration> keepIdle) {
-        this(keys, mode, waitTime, leaseTime, minHoldTime, maxHoldTime, keepIdle, Optional.empty());
-    }
-
-    /** Creates a request for locks that the process does not retain. */
-    public LockRequest(
-            List<LockKey> keys,
-            LockMode mode,
-            Optional<Duration> waitTime,
-            Optional<Duration> leaseTime,
-            Optional<Duration> minHoldTime,
-            Optional<Duration> maxHoldTime) {
-        this(keys, mode, waitTime, leaseTime, minHoldTime, maxHoldTime, Optional.empty());
-    }
-
-    /** A request for one lock. */
-    public LockRequest(
-            LockKey key,
-            LockMode mode,
-            Optional<Duration> waitTime,
-            Optional<Duration> leaseTime,
-            Optional<Duration> minHoldTime,
-            Optional<Duration> maxHoldTime) {
-        this(List.of(key), mode, waitTime, leaseTime, minHoldTime, maxHoldTime);
-    }
-
     /** An exclusive request for a lock that has a name and no key. */
     public static LockRequest of(String name) {
         return of(LockKey.of(name));
@@ -164,6 +130,8 @@ public record LockRequest(
         return new LockRequest(
                 List.copyOf(keys),
                 LockMode.EXCLUSIVE,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

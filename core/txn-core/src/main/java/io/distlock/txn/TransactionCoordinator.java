@@ -41,7 +41,7 @@ public interface TransactionCoordinator {
      * exceptions.
      *
      * <p>The auto-configured bean joins what a {@link DistributedTransaction} method would join, which excludes a transaction that you have
-     * {@linkplain #bind bound} yourself. Other coordinators join {@link #current()}. A decorator of the bean must delegate this method.
+     * {@linkplain #bind bound} yourself. Other coordinators join {@link #current()}.
      *
      * @param options apply only to a new transaction. The property {@code distlock.txn.timeout} does not change them
      * @throws DecisionLogException if the log is unavailable, so the work has not run
@@ -50,20 +50,8 @@ public interface TransactionCoordinator {
      * @throws HeuristicOutcomeException if a branch has completed independently of the decision
      * @throws E what the work throws
      */
-    @SuppressWarnings("unchecked") // execute throws no checked exception other than that of the work
-    default <T extends @Nullable Object, E extends Exception> T call(
-            TransactionOptions options, TransactionCallable<T, E> work) throws E {
-        Optional<Transaction> joined = current();
-        try {
-            return joined.isPresent() ? work.call() : execute(options, work::call);
-        } catch (Exception e) {
-            joined.ifPresent(transaction -> transaction.setRollbackOnly(e));
-            throw (E) e;
-        } catch (Error e) {
-            joined.ifPresent(transaction -> transaction.setRollbackOnly(e));
-            throw e;
-        }
-    }
+    <T extends @Nullable Object, E extends Exception> T call(TransactionOptions options, TransactionCallable<T, E> work)
+            throws E;
 
     /**
      * As {@link #call}, but always in a new transaction, like {@link Propagation#REQUIRES_NEW}. It commits even if an enclosing transaction

@@ -37,14 +37,9 @@ public record TransactionOptions(
         }
     }
 
-    /** Options of a transaction whose calls may depend on each other. */
-    public TransactionOptions(String name, Duration timeout, Completion completion, boolean rollbackOnBranchFailure) {
-        this(name, timeout, completion, rollbackOnBranchFailure, false);
-    }
-
     /** 30 seconds, synchronous, doomed by any branch that fails. */
     public static TransactionOptions of(String name) {
-        return new TransactionOptions(name, DEFAULT_TIMEOUT, Completion.SYNC, true);
+        return new TransactionOptions(name, DEFAULT_TIMEOUT, Completion.SYNC, true, false);
     }
 
     public TransactionOptions withTimeout(Duration value) {

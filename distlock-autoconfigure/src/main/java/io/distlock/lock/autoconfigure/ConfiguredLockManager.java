@@ -8,6 +8,7 @@ import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.OnLost;
 import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.lock.interceptor.DistributedLockAdvisor;
 import io.distlock.lock.interceptor.LockManagers;
 import io.distlock.lock.interceptor.call.ActionInvocation;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * global settings, and passes them to the engine that runs now: one starts with the first request, and a restarted context has another.
  * Thread-safe.
  */
-final class ConfiguredLockManager implements LockManager {
+final class ConfiguredLockManager implements PlainLockManager {
 
     private final LockEngines engines;
     private final DistlockProperties properties;
@@ -61,7 +62,7 @@ final class ConfiguredLockManager implements LockManager {
     public <T extends @Nullable Object, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action)
             throws E {
         if (advisor.isEmpty()) {
-            return LockManager.super.call(request, action);
+            return PlainLockManager.super.call(request, action);
         }
         LockSettings settings = settings(request);
         // The advice acquires an ordinary handle, and times its release itself.

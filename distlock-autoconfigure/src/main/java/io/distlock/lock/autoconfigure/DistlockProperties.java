@@ -188,7 +188,8 @@ public record DistlockProperties(
                     settings.leaseTime(),
                     settings.minHoldTime(),
                     settings.maxHoldTime(),
-                    settings.keepIdle());
+                    settings.keepIdle(),
+                    Optional.empty());
             VersionOptions optimistic = VersionOptions.defaults();
             optimistic
                     .withMaxAttempts(settings.maxAttempts().orElse(optimistic.maxAttempts()))

@@ -4,6 +4,7 @@ import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.engine.PlainLockManager;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param memory takes locks in memory
  */
-record MockedLockManager(LockManager mock, LockManager memory) implements LockManager {
+record MockedLockManager(LockManager mock, LockManager memory) implements PlainLockManager {
 
     private static final String MOCK_CLASS = "$MockitoMock$";
 

@@ -43,7 +43,6 @@ public final class DistributedLockValidator
     private final Set<Need> needs = ConcurrentHashMap.newKeySet();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Map<String, Method> withoutProxy = new ConcurrentHashMap<>();
-    private final DecoratorCheck decorators = new DecoratorCheck();
     private @Nullable ConfigurableListableBeanFactory beans;
     private @Nullable ProxyBypassCheck bypasses;
     private volatile boolean allStoresAreThere;
@@ -85,7 +84,6 @@ public final class DistributedLockValidator
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
         checkedMethods(bean);
-        decorators.created(bean, beanName);
         return bypasses == null ? bean : bypasses.postProcessBeforeInitialization(bean, beanName);
     }
 
@@ -115,7 +113,6 @@ public final class DistributedLockValidator
         }
         if (beans != null) {
             withoutProxy.forEach(this::requireProxy);
-            decorators.check(beans, problems);
             for (Class<?> type : LaterBeans.types(beans)) {
                 methodsOf(type);
             }

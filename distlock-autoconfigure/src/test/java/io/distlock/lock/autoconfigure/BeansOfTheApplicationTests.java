@@ -10,11 +10,13 @@ import static org.mockito.Mockito.when;
 import io.distlock.lock.DistributedLock;
 import io.distlock.lock.InvalidLockKeyException;
 import io.distlock.lock.LockHandle;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.VersionManager;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
+import io.distlock.lock.engine.PlainLockManager;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -101,11 +103,16 @@ class BeansOfTheApplicationTests {
 
     /** As a mistake of an application in production. */
     @SuppressWarnings("NullAway")
-    private static final class SilentLockManager implements LockManager {
+    private static final class SilentLockManager implements PlainLockManager {
 
         @Override
         public Optional<LockHandle> tryAcquire(LockRequest request) {
             return null;
+        }
+
+        @Override
+        public boolean isLocked(LockKey key) {
+            return false;
         }
 
         @Override

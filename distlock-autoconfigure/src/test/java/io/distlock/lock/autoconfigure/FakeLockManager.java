@@ -1,8 +1,9 @@
 package io.distlock.lock.autoconfigure;
 
 import io.distlock.lock.LockHandle;
-import io.distlock.lock.LockManager;
+import io.distlock.lock.LockKey;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.engine.PlainLockManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Remembers requests; never gets a lock. */
-public final class FakeLockManager implements LockManager {
+public final class FakeLockManager implements PlainLockManager {
 
     private final List<LockRequest> requests = new ArrayList<>();
 
@@ -18,6 +19,11 @@ public final class FakeLockManager implements LockManager {
     public Optional<LockHandle> tryAcquire(LockRequest request) {
         requests.add(request);
         return Optional.empty();
+    }
+
+    @Override
+    public boolean isLocked(LockKey key) {
+        return true;
     }
 
     @Override

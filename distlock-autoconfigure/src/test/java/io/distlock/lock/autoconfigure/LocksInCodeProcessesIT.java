@@ -8,6 +8,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.devservers.WorkerEvent;
 import io.distlock.devservers.WorkerProcess;
 import io.distlock.devservers.ZooKeeperServer;
+import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.advice.DistlockAdviceAutoConfiguration;
@@ -98,15 +99,15 @@ class LocksInCodeProcessesIT {
     /** The negative control: the second process reads under the lock before the first one commits. */
     @ParameterizedTest
     @ValueSource(strings = {"redis", "zookeeper", "jdbc"})
-    void executeLosesAnIncrement(String store) {
-        first.send("execute", store);
+    void handleLosesAnIncrement(String store) {
+        first.send("handle", store);
         first.await("read", store);
-        second.send("execute", store);
+        second.send("handle", store);
         second.await("read", store);
         first.send("commit");
         second.send("commit");
-        first.await("execute", store);
-        second.await("execute", store);
+        first.await("handle", store);
+        second.await("handle", store);
 
         assertThat(jdbc.queryForObject("select n from counter", Integer.class)).isEqualTo(1);
     }
@@ -152,7 +153,7 @@ class LocksInCodeProcessesIT {
                             .toList()
                             .forEach(CompletableFuture::join);
                 } else {
-                    execute(name);
+                    withHandle(name);
                 }
                 WorkerEvent.tell(System.out, command, "id", name);
             }
@@ -164,15 +165,10 @@ class LocksInCodeProcessesIT {
             }
         }
 
-        @SuppressWarnings("deprecation")
-        private void execute(String name) {
+        private void withHandle(String name) {
             transactions.executeWithoutResult(status -> {
-                try {
-                    locks.execute(
-                            LockRequest.of(name),
-                            () -> increment(() -> WorkerEvent.tell(System.out, "read", "id", name)));
-                } catch (Exception e) {
-                    throw new IllegalStateException(e);
+                try (LockHandle handle = locks.acquire(LockRequest.of(name))) {
+                    increment(() -> WorkerEvent.tell(System.out, "read", "id", name));
                 }
                 commands.next(); // the test decides when to commit
             });

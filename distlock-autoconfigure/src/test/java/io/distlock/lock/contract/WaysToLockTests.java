@@ -298,21 +298,19 @@ class WaysToLockTests {
     }
 
     @Test
-    void readerThatAsksTheDefaultViewIsReported() {
+    void readerHoldsOnlyTheReadView() {
         ThreadLocks views = shop.threadLocks();
         ThreadLock reader = views.get(read().request());
         reader.lock();
         try {
             assertThat(reader.isHeldByCurrentThread()).isTrue();
             assertThat(views.get(write().request()).isHeldByCurrentThread()).isFalse();
-            shop.assertReported();
-
             assertThat(views.get(stock.request()).isHeldByCurrentThread()).isFalse();
         } finally {
             reader.unlock();
         }
 
-        shop.assertReported(LockProblem.READER_ASKS_EXCLUSIVE);
+        shop.assertReported();
     }
 
     @ParameterizedTest
@@ -624,20 +622,8 @@ class WaysToLockTests {
     // Decorators
 
     @Test
-    void decoratorThatDoesNotDelegateCallIsReported() {
+    void decoratorKeepsEachLockUntilTheCommit() {
         try (Shop decorated = new Shop(Decorator::new)) {
-            decorated.assertReported(LockProblem.UNDELEGATED_CALL);
-        }
-    }
-
-    @Test
-    void decoratorThatDelegatesCallKeepsEachLockUntilTheCommit() {
-        try (Shop decorated = new Shop(manager -> new Decorator(manager) {
-            @Override
-            public <T, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action) throws E {
-                return manager.call(request, action);
-            }
-        })) {
             for (Way way : Way.values()) {
                 Lock lock = new Lock(
                         decorated.locks, LockRequest.of("stock", way), work -> decorated.methods.stock(way, work));
@@ -744,6 +730,16 @@ class WaysToLockTests {
         @Override
         public Optional<LockHandle> tryAcquire(LockRequest request) {
             return delegate.tryAcquire(request);
+        }
+
+        @Override
+        public boolean isLocked(LockKey key) {
+            return delegate.isLocked(key);
+        }
+
+        @Override
+        public <T, E extends Exception> T call(LockRequest request, LockedCallable<T, E> action) throws E {
+            return delegate.call(request, action);
         }
 
         @Override

@@ -3,9 +3,9 @@ package io.distlock.lock.interceptor;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
-import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.engine.PlainLockManager;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Grants at once what is free and refuses the rest; asynchronous grants can be held back until the test brings them. */
-final class FakeLockManager implements LockManager {
+final class FakeLockManager implements PlainLockManager {
 
     final List<LockRequest> requests = new CopyOnWriteArrayList<>();
     final List<FakeLockHandle> granted = new CopyOnWriteArrayList<>();
@@ -70,6 +70,11 @@ final class FakeLockManager implements LockManager {
             throw failure;
         }
         return grant(request).map(handle -> handle);
+    }
+
+    @Override
+    public boolean isLocked(LockKey key) {
+        return held.containsKey(key);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.distlock.lock.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -57,7 +55,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** When the auto-configured manager releases the locks that code acquires. */
 @ExtendWith(OutputCaptureExtension.class)
-@SuppressWarnings("deprecation") // execute must keep its timing
 class LocksInCodeTests {
 
     private static final LockRequest STOCK = LockRequest.of("stock");
@@ -73,7 +70,6 @@ class LocksInCodeTests {
 
     /** The ways to hold a lock that end before the transaction by default. */
     enum Api {
-        EXECUTE,
         ACQUIRE,
         TRY_ACQUIRE,
         ACQUIRE_ASYNC,
@@ -370,8 +366,8 @@ class LocksInCodeTests {
     }
 
     @Test
-    void annotationDoesNotExtendExecute() {
-        assertThat(isHeldAtCommit(STOCK, () -> hold(Api.EXECUTE, STOCK, context.getBean(Annotated.class)::ordinary)))
+    void annotationDoesNotExtendAHandle() {
+        assertThat(isHeldAtCommit(STOCK, () -> hold(Api.ACQUIRE, STOCK, context.getBean(Annotated.class)::ordinary)))
                 .isFalse();
     }
 
@@ -392,11 +388,11 @@ class LocksInCodeTests {
     void onlyAnUndeclaredEarlyReleaseIsReported(CapturedOutput output) {
         LockRequest request = LockRequest.of("reported");
 
-        isHeldAtCommit(request, () -> hold(Api.EXECUTE, request, () -> locks.run(request, () -> {})));
-        isHeldAtCommit(request, () -> hold(Api.EXECUTE, request.withRelease(ReleaseTime.AFTER_METHOD), () -> {}));
+        isHeldAtCommit(request, () -> hold(Api.ACQUIRE, request, () -> locks.run(request, () -> {})));
+        isHeldAtCommit(request, () -> hold(Api.ACQUIRE, request.withRelease(ReleaseTime.AFTER_METHOD), () -> {}));
         assertThat(output).doesNotContain("Lock 'reported'");
 
-        isHeldAtCommit(request, () -> hold(Api.EXECUTE, request, () -> {}));
+        isHeldAtCommit(request, () -> hold(Api.ACQUIRE, request, () -> {}));
         assertThat(output).contains("Lock 'reported'", LockProblem.EARLY_RELEASE.tag(), "LockManager.run");
     }
 
@@ -456,12 +452,6 @@ class LocksInCodeTests {
         assertThat(ran).containsExactly("method");
     }
 
-    @Test
-    void isLockedIsUnsupportedByDefault() {
-        assertThatThrownBy(() -> new FakeLockManager().isLocked(STOCK.key()))
-                .isInstanceOf(UnsupportedOperationException.class);
-    }
-
     private static void assertKeys(Throwable failure, LockRequest request) {
         assertThat(failure).isInstanceOfSatisfying(LockNotAcquiredException.class, busy -> assertThat(busy.keys())
                 .isEqualTo(request.keys()));
@@ -475,9 +465,6 @@ class LocksInCodeTests {
 
     private void hold(Api api, LockRequest request, Runnable work) {
         switch (api) {
-            case EXECUTE ->
-                assertThatCode(() -> locks.execute(request, Executors.callable(work)))
-                        .doesNotThrowAnyException();
             case ACQUIRE -> hold(locks.acquire(request), work);
             case TRY_ACQUIRE -> hold(locks.tryAcquire(request).orElseThrow(), work);
             case ACQUIRE_ASYNC ->

@@ -11,7 +11,6 @@ import io.distlock.spring.settings.ApplicationProblems
 import java.util.concurrent.CopyOnWriteArrayList
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test
-import org.springframework.beans.factory.config.BeanPostProcessor
 
 /** The Kotlin cases of the contract between the annotation and locks in code. */
 class WaysToLockTests {
@@ -30,10 +29,9 @@ class WaysToLockTests {
         }
 
     @Test
-    fun `delegation with by is reported`() =
-        application(Decorating::class.java).test<LockManager> {
-            assertThat(lockProblems()).containsExactly(LockProblem.UNDELEGATED_CALL)
-        }
+    fun `delegation with by includes call`() {
+        assertThat(Decorator::class.java.declaredMethods.map { it.name }).contains("call", "isLocked")
+    }
 
     private fun Scenario.lockedKey(name: String, vararg parts: Any): LockKey =
         locks.call<LockKey, RuntimeException>(LockRequest.of(name, *parts)) { LockHandle.current().get().key() }
@@ -59,9 +57,4 @@ class WaysToLockTests {
     }
 
     class Decorator(delegate: LockManager) : LockManager by delegate
-
-    class Decorating : BeanPostProcessor {
-        override fun postProcessAfterInitialization(bean: Any, beanName: String): Any =
-            if (bean is LockManager) Decorator(bean) else bean
-    }
 }

@@ -80,14 +80,6 @@ public enum LockProblem implements Problem {
             "Lock '%s' does not cover the remaining work of the %s that the action of LockManager.call has returned.",
             "Wait for the result inside the action, or use @DistributedLock on a method that returns a CompletionStage, Mono or Flux."),
 
-    /** A decorator of the {@code LockManager} bean does not delegate {@code call}. Its {@code run} and {@code call} ignore transactions. */
-    UNDELEGATED_CALL(
-            "lock.undelegated-call",
-            NEVER_REJECTED,
-            "%s decorates the LockManager bean without delegating call. If you use its run or call, the lock is released before an"
-                    + " enclosing transaction commits, and is not fenced.",
-            "Override call(LockRequest, LockedCallable) and delegate it. Kotlin's 'by' omits Java default methods."),
-
     /**
      * A lock is acquired programmatically inside a writing transaction, and released before that transaction ends. The next holder can read
      * the old data, and updates can be lost.
@@ -99,8 +91,7 @@ public enum LockProblem implements Problem {
                     + " before this transaction commits, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock, or LockRequest.withRelease(AFTER_TRANSACTION). With another adapter, acquire the"
                     + " lock before the transaction begins, or release it in TransactionSynchronization.afterCompletion. If the lock does not"
-                    + " protect data that this transaction writes, declare withRelease(AFTER_METHOD). A decorator of LockManager must"
-                    + " delegate call."),
+                    + " protect data that this transaction writes, declare withRelease(AFTER_METHOD)."),
 
     /**
      * Code writes in a distributed transaction under a handle, a thread lock or the lock of a reactive method, which is released before the
@@ -166,17 +157,6 @@ public enum LockProblem implements Problem {
             "Lock '%s' skips its minHoldTime because its last transaction rolled back, although an earlier one committed and the method"
                     + " returned normally. A repeated call can duplicate the committed work.",
             "Run optional transactions outside the locked method, or remove holdOnFailure = false."),
-
-    /**
-     * A reader calls {@code isHeldByCurrentThread()} on a {@code ThreadLock} with the default mode, {@code EXCLUSIVE}, and gets false. Code that unlocks only
-     * if it is true keeps the read lock.
-     */
-    READER_ASKS_EXCLUSIVE(
-            "lock.reader-asks-exclusive",
-            NEVER_REJECTED,
-            "isHeldByCurrentThread() is false for the exclusive view of lock '%s', because the thread only reads. If that skips"
-                    + " unlock(), the read lock stays held.",
-            "Ask the view with mode READ, or the one with mode WRITE to check for write access."),
 
     /**
      * A thread unlocks the {@code READ} or {@code WRITE} view of a {@code ThreadLock}, but holds the lock only in the other mode. That hold

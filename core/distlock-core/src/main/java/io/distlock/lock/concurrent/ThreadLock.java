@@ -59,7 +59,6 @@ public final class ThreadLock implements Lock {
      * Returns whether the calling thread has locked this lock and still holds it, without asking the store. If the lock was lost, the
      * thread forgets it: it can take the lock again, and {@link #unlock()} throws {@link IllegalMonitorStateException} until it does. A transaction
      * that keeps the lock must end first. A writer also holds the read lock of its key, but a reader does not hold the write lock.
-     * A reader that asks a view with the default mode also causes a warning.
      */
     public boolean isHeldByCurrentThread() {
         Optional<Holding> held = locks.holding(key());
@@ -67,11 +66,7 @@ public final class ThreadLock implements Lock {
             return false;
         }
         if (held.get().handle().isValid()) {
-            boolean isUpgrade = held.get().isUpgrade(request.mode());
-            if (isUpgrade && request.mode() == LockMode.EXCLUSIVE) {
-                locks.problems().report(LockProblem.READER_ASKS_EXCLUSIVE, key().name());
-            }
-            return !isUpgrade;
+            return !held.get().isUpgrade(request.mode());
         }
         locks.remove(key());
         held.get().discard();

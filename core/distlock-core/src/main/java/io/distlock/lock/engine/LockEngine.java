@@ -9,7 +9,6 @@ import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockContext;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
-import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Two daemon threads wait in the background, none per lock.
  */
-public final class LockEngine implements LockManager, AutoCloseable {
+public final class LockEngine implements PlainLockManager, AutoCloseable {
 
     private static final Logger logger = LoggerFactory.getLogger(LockEngine.class);
 

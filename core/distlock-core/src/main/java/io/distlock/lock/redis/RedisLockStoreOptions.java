@@ -34,16 +34,10 @@ public record RedisLockStoreOptions(
         requirePositive("tokenMargin", tokenMargin);
     }
 
-    /** Creates options with batching. */
-    public RedisLockStoreOptions(
-            String keyPrefix, Duration commandTimeout, Duration tokenMargin, ReplicaPolicy replicaPolicy) {
-        this(keyPrefix, commandTimeout, tokenMargin, replicaPolicy, true);
-    }
-
     /** Prefix {@code distlock}, 2 s for a call, tokens remembered for 60 s, no waiting for replicas, batching. */
     public static RedisLockStoreOptions defaults() {
         return new RedisLockStoreOptions(
-                "distlock", Duration.ofSeconds(2), Duration.ofSeconds(60), ReplicaPolicy.none());
+                "distlock", Duration.ofSeconds(2), Duration.ofSeconds(60), ReplicaPolicy.none(), true);
     }
 
     public RedisLockStoreOptions withKeyPrefix(String keyPrefix) {

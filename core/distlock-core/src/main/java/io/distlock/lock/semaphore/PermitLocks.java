@@ -44,12 +44,14 @@ final class PermitLocks {
 
     LockRequest permit(int number, Duration wait) {
         return new LockRequest(
-                key(Integer.toString(number)),
+                List.of(key(Integer.toString(number))),
                 template.mode(),
                 Optional.of(wait),
                 template.leaseTime(),
                 template.minHoldTime(),
-                template.maxHoldTime());
+                template.maxHoldTime(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     LockRequest gate(Duration wait) {

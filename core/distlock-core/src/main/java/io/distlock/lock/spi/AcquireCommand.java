@@ -2,7 +2,6 @@ package io.distlock.lock.spi;
 
 import io.distlock.lock.LockKey;
 import java.time.Duration;
-import java.util.OptionalLong;
 
 /**
  * One attempt to get a lock.
@@ -18,23 +17,9 @@ import java.util.OptionalLong;
  *     owner asks in one way only
  * @param holder what operators should see, for example {@code orders@host-1:4711 http-nio-8080-exec-3}; at most 200
  *     printable characters
- * @param askedNanos no longer used: the engine leaves it empty, and stores may ignore it
  */
 public record AcquireCommand(
-        LockKey key,
-        Owner owner,
-        Duration lease,
-        int tokens,
-        boolean queue,
-        boolean shared,
-        String holder,
-        OptionalLong askedNanos) {
-
-    /** An attempt of an owner that has to be offered the lock. */
-    public AcquireCommand(
-            LockKey key, Owner owner, Duration lease, int tokens, boolean queue, boolean shared, String holder) {
-        this(key, owner, lease, tokens, queue, shared, holder, OptionalLong.empty());
-    }
+        LockKey key, Owner owner, Duration lease, int tokens, boolean queue, boolean shared, String holder) {
 
     /** An attempt to get the lock alone. */
     public AcquireCommand(LockKey key, Owner owner, Duration lease, int tokens, boolean queue, String holder) {

@@ -12,17 +12,6 @@ public interface LockStoreListener {
     /** The lock was passed on to this owner, which should confirm it with an attempt. */
     void onOffered(LockKey key, Owner owner);
 
-    /**
-     * Has the same effect as {@link #onOffered}: the owner claims the lock with an attempt before it starts to work.
-     *
-     * @deprecated in favor of {@link #onOffered}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // implementations may override it
-    default void onGranted(LockKey key, Owner owner, HintedGrant grant) {
-        onOffered(key, owner);
-    }
-
     /** Another process has begun to wait for the lock that this owner holds. */
     void onContended(LockKey key, Owner owner);
 
@@ -30,9 +19,7 @@ public interface LockStoreListener {
     void onRevoked(LockKey key, Owner owner);
 
     /** The store has found out by itself that the grant of this owner is over, and why. */
-    default void onLost(LockKey key, Owner owner, LockLostReason reason) {
-        onRevoked(key, owner);
-    }
+    void onLost(LockKey key, Owner owner, LockLostReason reason);
 
     /** Hints may have been missed, for instance after a reconnection: whoever waits should ask. */
     void onHintsMissed();

@@ -49,10 +49,9 @@ local function hint(kind, context, owner)
   redis.pcall('PUBLISH', context.channels .. process_of(owner), kind .. '|' .. context.id .. '|' .. owner)
 end
 
--- Waiters of an earlier version also write a field that is named after their process.
 local function leave(context, owner)
   if redis.call('ZREM', context.queue, owner) == 1 then
-    redis.call('HDEL', context.beat, owner, process_of(owner))
+    redis.call('HDEL', context.beat, owner)
     return true
   end
   return false

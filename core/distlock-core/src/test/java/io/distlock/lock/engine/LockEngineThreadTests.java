@@ -208,9 +208,8 @@ class LockEngineThreadTests {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void executeRunsUnderLockAndEntersItAgain() throws Exception {
-        String result = locks.execute(REQUEST, () -> locks.execute(REQUEST, () -> "done"));
+    void callRunsUnderLockAndEntersItAgain() {
+        String result = locks.call(REQUEST, () -> locks.call(REQUEST, () -> "done"));
 
         assertThat(result).isEqualTo("done");
         assertThat(locks.queueCount()).isZero();

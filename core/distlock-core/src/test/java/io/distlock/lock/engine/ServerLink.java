@@ -1,6 +1,7 @@
 package io.distlock.lock.engine;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostReason;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.spi.LockStoreListener;
 import io.distlock.lock.spi.Owner;
@@ -81,6 +82,11 @@ final class ServerLink {
             @Override
             public void onRevoked(LockKey key, Owner owner) {
                 hint("revoked", () -> listener.onRevoked(key, owner));
+            }
+
+            @Override
+            public void onLost(LockKey key, Owner owner, LockLostReason reason) {
+                hint("lost", () -> listener.onLost(key, owner, reason));
             }
 
             @Override

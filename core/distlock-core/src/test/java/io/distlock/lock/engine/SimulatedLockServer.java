@@ -1,6 +1,7 @@
 package io.distlock.lock.engine;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostReason;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.AcquireCommand;
@@ -87,6 +88,11 @@ final class SimulatedLockServer {
             @Override
             public void onRevoked(LockKey key, Owner owner) {
                 listener.onRevoked(key, owner);
+            }
+
+            @Override
+            public void onLost(LockKey key, Owner owner, LockLostReason reason) {
+                listener.onLost(key, owner, reason);
             }
 
             @Override

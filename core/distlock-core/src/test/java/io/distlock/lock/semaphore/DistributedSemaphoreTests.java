@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.distlock.devservers.TestTimeout;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
-import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.AcquireCommand;
 import io.distlock.lock.spi.AcquireResult;
@@ -216,7 +216,7 @@ class DistributedSemaphoreTests extends SemaphoreContract {
     }
 
     /** As an engine that has as many who wait as it may, once the gate is open. */
-    private record WaitsAtTheGateOnly(LockEngine engine) implements LockManager {
+    private record WaitsAtTheGateOnly(LockEngine engine) implements PlainLockManager {
 
         @Override
         public CompletionStage<LockHandle> acquireAsync(LockRequest request) {
@@ -229,6 +229,11 @@ class DistributedSemaphoreTests extends SemaphoreContract {
         @Override
         public Optional<LockHandle> tryAcquire(LockRequest request) {
             return engine.tryAcquire(request);
+        }
+
+        @Override
+        public boolean isLocked(LockKey key) {
+            return engine.isLocked(key);
         }
 
         @Override

@@ -25,28 +25,6 @@ public record EngineOptions(
         int rollbackAttemptsMax,
         Duration undisturbed) {
 
-    private static final Duration UNDISTURBED = Duration.ofSeconds(3);
-
-    /** With recovery as it comes. */
-    public EngineOptions(
-            String writer,
-            int openMax,
-            Duration completionPatience,
-            Duration doubtPatience,
-            Duration retryFirst,
-            Duration retryMax,
-            int rollbackAttemptsMax) {
-        this(
-                writer,
-                openMax,
-                completionPatience,
-                doubtPatience,
-                retryFirst,
-                retryMax,
-                rollbackAttemptsMax,
-                UNDISTURBED);
-    }
-
     /** What fits most services. */
     public static EngineOptions of(String writer) {
         return new EngineOptions(
@@ -56,7 +34,8 @@ public record EngineOptions(
                 Duration.ofSeconds(10),
                 Duration.ofMillis(100),
                 Duration.ofSeconds(10),
-                10);
+                10,
+                Duration.ofSeconds(3));
     }
 
     public EngineOptions withOpenMax(int value) {

@@ -137,6 +137,22 @@ public final class TransactionEngine implements TransactionCoordinator, AutoClos
     }
 
     @Override
+    @SuppressWarnings("unchecked") // execute throws no checked exception other than that of the work
+    public <T extends @Nullable Object, E extends Exception> T call(
+            TransactionOptions options, TransactionCallable<T, E> work) throws E {
+        Optional<Transaction> joined = current();
+        try {
+            return joined.isPresent() ? work.call() : execute(options, work::call);
+        } catch (Exception e) {
+            joined.ifPresent(transaction -> transaction.setRollbackOnly(e));
+            throw (E) e;
+        } catch (Error e) {
+            joined.ifPresent(transaction -> transaction.setRollbackOnly(e));
+            throw e;
+        }
+    }
+
+    @Override
     public <T> T execute(TransactionOptions options, Callable<T> work) throws Exception {
         Transaction transaction = begin(options);
         T result;

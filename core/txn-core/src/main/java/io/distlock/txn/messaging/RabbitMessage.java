@@ -36,18 +36,8 @@ public record RabbitMessage(
         headers = Map.copyOf(headers);
     }
 
-    /** Creates a mandatory message. */
-    public RabbitMessage(
-            String exchange,
-            String routingKey,
-            Object payload,
-            Map<String, Object> headers,
-            @Nullable String template) {
-        this(exchange, routingKey, payload, headers, template, true);
-    }
-
     public static RabbitMessage of(String exchange, String routingKey, Object payload) {
-        return new RabbitMessage(exchange, routingKey, payload, Map.of(), null);
+        return new RabbitMessage(exchange, routingKey, payload, Map.of(), null, true);
     }
 
     public RabbitMessage withHeader(String name, Object value) {

@@ -22,14 +22,10 @@ public record RecoveryOptions(
         int branchesMax,
         Duration keepUnconfirmed) {
 
-    /** Creates options that keep unconfirmed decisions for 30 days. */
-    public RecoveryOptions(Duration interval, Duration patience, Duration lookAfter, int ownersMax, int branchesMax) {
-        this(interval, patience, lookAfter, ownersMax, branchesMax, Duration.ofDays(30));
-    }
-
     /** What fits most services. */
     public static RecoveryOptions defaults() {
-        return new RecoveryOptions(Duration.ofSeconds(3), Duration.ofMinutes(2), Duration.ofSeconds(3), 1_000, 1_000);
+        return new RecoveryOptions(
+                Duration.ofSeconds(3), Duration.ofMinutes(2), Duration.ofSeconds(3), 1_000, 1_000, Duration.ofDays(30));
     }
 
     /** How long after its prepare recovery leaves a branch alone whose coordinator lives. */

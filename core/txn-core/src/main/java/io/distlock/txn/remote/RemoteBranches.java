@@ -146,7 +146,7 @@ public final class RemoteBranches {
                 // The caller expects its own spelling in the vote.
                 new BranchId(context.transaction(), delivery, RemoteParticipant.nameOf(context.audience())),
                 VoteNumbers.fromFirstUse(context, delivery, calls),
-                new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true),
+                new TransactionOptions("remote", Duration.ofMillis(leftMillis), Completion.SYNC, true, false),
                 calls,
                 runtime.nanoTime());
         if (!incomingCalls.begin(work, context.branch(), now)) {

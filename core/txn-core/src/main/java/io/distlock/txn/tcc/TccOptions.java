@@ -32,14 +32,9 @@ public record TccOptions(int argumentsLengthMax, Duration statementTimeout, Dura
         }
     }
 
-    /** Options with a call timeout of 10 seconds. */
-    public TccOptions(int argumentsLengthMax, Duration statementTimeout) {
-        this(argumentsLengthMax, statementTimeout, Duration.ofSeconds(10));
-    }
-
     /** 16384 characters, 10 seconds. */
     public static TccOptions defaults() {
-        return new TccOptions(16 * 1024, Duration.ofSeconds(10));
+        return new TccOptions(16 * 1024, Duration.ofSeconds(10), Duration.ofSeconds(10));
     }
 
     public TccOptions withArgumentsLengthMax(int value) {

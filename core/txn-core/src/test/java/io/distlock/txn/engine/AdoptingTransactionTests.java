@@ -120,7 +120,7 @@ class AdoptingTransactionTests {
     @Test
     void answerAfterTheCallWasGivenUpIsNotListed() {
         AdoptingTransaction transaction =
-                begin(new TransactionOptions("order", Duration.ofSeconds(30), ORDER.completion(), false));
+                begin(new TransactionOptions("order", Duration.ofSeconds(30), ORDER.completion(), false, false));
         BranchId call = transaction.enlist("http:inventory");
         BranchId delivery = below(call, "0000001", "http:inventory");
         transaction.failed(call, new IllegalStateException("no response"));

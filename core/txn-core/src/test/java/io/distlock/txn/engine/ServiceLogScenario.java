@@ -59,7 +59,8 @@ final class ServiceLogScenario {
     private RecoveryOptions recovery() {
         Duration patience = Duration.ofMillis(random.nextBoolean() ? 200 : 4000);
         int pageSize = random.nextBoolean() ? 2 : 1000;
-        return new RecoveryOptions(Duration.ofMillis(800), patience, Duration.ofMillis(100), 1000, pageSize)
+        return new RecoveryOptions(
+                        Duration.ofMillis(800), patience, Duration.ofMillis(100), 1000, pageSize, Duration.ofDays(30))
                 .withKeepUnconfirmed(SimulatedWorld.KEEP_UNCONFIRMED);
     }
 

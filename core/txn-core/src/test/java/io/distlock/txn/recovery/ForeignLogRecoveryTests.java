@@ -72,7 +72,8 @@ class ForeignLogRecoveryTests {
                             List.of(stock, bonus), process.scheduler(), process.scheduler(), Duration.ofMinutes(1)),
                     new EngineRuntime(process.scheduler(), process::nanoTime, process.clock(), random),
                     EngineOptions.of("inventory")),
-            new RecoveryOptions(Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofSeconds(3), 100, PAGE),
+            new RecoveryOptions(
+                    Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofSeconds(3), 100, PAGE, Duration.ofDays(30)),
             transaction -> false,
             branch -> false,
             Optional.of(client));

@@ -30,7 +30,7 @@ class InDoubtResolverTests extends RecoveryFixture {
     private final MissingDecisions missing = new MissingDecisions();
     private final InDoubtResolver resolver = new InDoubtResolver(
             setup,
-            new RecoveryOptions(Duration.ofSeconds(3), PATIENCE, LOOK_AFTER, 10, PAGE),
+            new RecoveryOptions(Duration.ofSeconds(3), PATIENCE, LOOK_AFTER, 10, PAGE, Duration.ofDays(30)),
             openHere::contains,
             overdue::contains,
             notifier,

@@ -138,7 +138,13 @@ class RecoveryTests {
         decisions.fence(dead.id());
         Recovery small = new Recovery(
                 setup,
-                new RecoveryOptions(Duration.ofSeconds(3), Duration.ofMinutes(2), Duration.ofSeconds(3), 1_000, 2),
+                new RecoveryOptions(
+                        Duration.ofSeconds(3),
+                        Duration.ofMinutes(2),
+                        Duration.ofSeconds(3),
+                        1_000,
+                        2,
+                        Duration.ofDays(30)),
                 openHere::contains);
 
         await(small.pass());
@@ -196,7 +202,8 @@ class RecoveryTests {
         IntStream.range(0, 3).forEach(number -> decisions.open("another " + number, Instant.EPOCH));
         Recovery small = new Recovery(
                 setup,
-                new RecoveryOptions(Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofHours(2), 1, 100),
+                new RecoveryOptions(
+                        Duration.ofSeconds(3), Duration.ofHours(2), Duration.ofHours(2), 1, 100, Duration.ofDays(30)),
                 openHere::contains);
 
         await(small.pass());
@@ -402,7 +409,7 @@ class RecoveryTests {
         decisions.fence(dead.id());
         Recovery paged = new Recovery(
                 setup,
-                new RecoveryOptions(Duration.ofHours(1), Duration.ZERO, Duration.ZERO, 10, 2),
+                new RecoveryOptions(Duration.ofHours(1), Duration.ZERO, Duration.ZERO, 10, 2, Duration.ofDays(30)),
                 openHere::contains);
 
         await(paged.pass());

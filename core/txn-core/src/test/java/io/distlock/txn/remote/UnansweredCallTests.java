@@ -49,9 +49,9 @@ class UnansweredCallTests {
 
     private static final int THREADS = 8;
     private static final TransactionOptions ORDER =
-            new TransactionOptions("order", TestTimeout.NEVER, Completion.SYNC, true);
+            new TransactionOptions("order", TestTimeout.NEVER, Completion.SYNC, true, false);
     private static final TransactionOptions TOLERANT =
-            new TransactionOptions("order", TestTimeout.NEVER, Completion.SYNC, false);
+            new TransactionOptions("order", TestTimeout.NEVER, Completion.SYNC, false, false);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);

@@ -29,6 +29,11 @@ final class FakeCoordinator implements TransactionCoordinator {
     }
 
     @Override
+    public <T, E extends Exception> T call(TransactionOptions options, TransactionCallable<T, E> work) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public <T> T execute(TransactionOptions options, Callable<T> work) throws Exception {
         try (Scope scope = bind(begin(options))) {
             return work.call();

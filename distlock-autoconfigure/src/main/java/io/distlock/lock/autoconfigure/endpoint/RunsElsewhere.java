@@ -8,6 +8,7 @@ import io.distlock.lock.LockRequest;
 import io.distlock.lock.autoconfigure.LockEngineCustomizer;
 import io.distlock.lock.autoconfigure.endpoint.ScheduledJobs.ScheduledJob;
 import io.distlock.lock.engine.LockEngine;
+import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.lock.spi.LockRecord;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -99,7 +100,7 @@ final class RunsElsewhere implements LockEngineCustomizer, ApplicationListener<C
     }
 
     /** Tells which locks were asked for and not given. */
-    private record RefusalWatch(LockManager delegate, Consumer<LockKey> refused) implements LockManager {
+    private record RefusalWatch(LockManager delegate, Consumer<LockKey> refused) implements PlainLockManager {
 
         @Override
         public Optional<LockHandle> tryAcquire(LockRequest request) {

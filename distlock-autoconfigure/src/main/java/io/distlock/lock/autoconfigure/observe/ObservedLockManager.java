@@ -5,6 +5,7 @@ import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.engine.PlainLockManager;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Locale;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Observes each acquisition as {@code distlock.acquire}. The key of the lock is in the spans and never in the meters, which
  * it would flood.
  */
-final class ObservedLockManager implements LockManager {
+final class ObservedLockManager implements PlainLockManager {
 
     private static final String OUTCOME = "outcome";
 

@@ -10,6 +10,7 @@ import io.distlock.lock.LockKey;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockMode;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.engine.PlainLockManager;
 import io.distlock.spring.DeferredCommit;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -94,7 +95,7 @@ public final class EarlyReleaseCheck {
         reported.offer(name);
     }
 
-    private final class CheckedManager implements LockManager {
+    private final class CheckedManager implements PlainLockManager {
 
         private final LockManager delegate;
 

@@ -162,7 +162,9 @@ public final class LockOperationSource {
                     settings.minHoldTime()
                             .or(() -> duration(method, "minHoldTime", annotation.minHoldTime(), any::withMinHoldTime)),
                     settings.maxHoldTime()
-                            .or(() -> duration(method, "maxHoldTime", annotation.maxHoldTime(), any::withMaxHoldTime)));
+                            .or(() -> duration(method, "maxHoldTime", annotation.maxHoldTime(), any::withMaxHoldTime)),
+                    Optional.empty(),
+                    Optional.empty());
             return settings.keepIdle()
                     .map(idle -> kept(method, mode, template, idle))
                     .orElse(template);

@@ -1,6 +1,7 @@
 package io.distlock.tck.lock;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostReason;
 import io.distlock.lock.spi.LockStoreListener;
 import io.distlock.lock.spi.Owner;
 import java.util.List;
@@ -26,6 +27,11 @@ public final class RecordedHints implements LockStoreListener {
     @Override
     public void onRevoked(LockKey key, Owner owner) {
         hints.add("revoked " + key + " " + owner.value());
+    }
+
+    @Override
+    public void onLost(LockKey key, Owner owner, LockLostReason reason) {
+        onRevoked(key, owner);
     }
 
     @Override

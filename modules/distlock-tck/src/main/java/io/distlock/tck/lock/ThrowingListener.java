@@ -3,6 +3,7 @@ package io.distlock.tck.lock;
 import static io.distlock.tck.lock.LockStoreFixture.owner;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostReason;
 import io.distlock.lock.spi.LockStoreListener;
 import io.distlock.lock.spi.Owner;
 
@@ -24,6 +25,12 @@ record ThrowingListener(RecordedHints next) implements LockStoreListener {
     @Override
     public void onRevoked(LockKey key, Owner owner) {
         next.onRevoked(key, owner);
+        throw new IllegalStateException("on purpose");
+    }
+
+    @Override
+    public void onLost(LockKey key, Owner owner, LockLostReason reason) {
+        next.onLost(key, owner, reason);
         throw new IllegalStateException("on purpose");
     }
 

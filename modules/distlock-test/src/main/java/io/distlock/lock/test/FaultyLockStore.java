@@ -1,6 +1,7 @@
 package io.distlock.lock.test;
 
 import io.distlock.lock.LockKey;
+import io.distlock.lock.LockLostReason;
 import io.distlock.lock.LockStoreException;
 import io.distlock.lock.ReleaseOutcome;
 import io.distlock.lock.memory.MemoryLockStore;
@@ -251,6 +252,13 @@ public final class FaultyLockStore extends ForwardingLockStore {
         public void onRevoked(LockKey key, Owner owner) {
             if (!silently.remove(key) && !away) {
                 listener.onRevoked(key, owner);
+            }
+        }
+
+        @Override
+        public void onLost(LockKey key, Owner owner, LockLostReason reason) {
+            if (!silently.remove(key) && !away) {
+                listener.onLost(key, owner, reason);
             }
         }
 

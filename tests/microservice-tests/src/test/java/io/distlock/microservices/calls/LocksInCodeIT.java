@@ -3,6 +3,7 @@ package io.distlock.microservices.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
+import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.microservices.Cluster;
@@ -84,9 +85,9 @@ class LocksInCodeIT {
         assertThat(settledCount()).isEqualTo(before + 400);
     }
 
-    /** With {@code execute}, the negative control, the next holder could read the row before the branch commits. */
+    /** With a handle, the negative control, the next holder could read the row before the branch commits. */
     @ParameterizedTest
-    @CsvSource({"0, /run, true", "1, /run, true", "0, /execute, false", "1, /execute, false"})
+    @CsvSource({"0, /run, true", "1, /run, true", "0, /handle, false", "1, /handle, false"})
     void onlyRunHoldsUntilTheBranchEnds(int service, String path, boolean holds) throws Exception {
         int before = settledCount();
 
@@ -149,11 +150,12 @@ class LocksInCodeIT {
             locks.run(COUNTER, this::increment);
         }
 
-        @PostMapping("/execute")
+        @PostMapping("/handle")
         @Transactional
-        @SuppressWarnings("deprecation")
-        public void execute() throws Exception {
-            locks.execute(COUNTER, this::increment);
+        public void handle() {
+            try (LockHandle handle = locks.acquire(COUNTER)) {
+                increment();
+            }
         }
 
         @GetMapping("/locked")

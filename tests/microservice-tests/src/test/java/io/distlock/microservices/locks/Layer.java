@@ -11,7 +11,6 @@ enum Layer {
     MONO,
     RUN,
     RUN_AFTER_METHOD,
-    EXECUTE,
     HANDLE,
     HANDLE_AFTER_TRANSACTION,
     /** Closed in {@code afterCompletion}, if Spring has a transaction. */
@@ -37,7 +36,7 @@ enum Layer {
     /** Whether the application's code determines when it is released. */
     boolean isManual() {
         return switch (this) {
-            case EXECUTE, HANDLE, HANDLE_WITH_CALLBACK, THREAD_LOCK, THREAD_LOCK_AFTER_METHOD -> true;
+            case HANDLE, HANDLE_WITH_CALLBACK, THREAD_LOCK, THREAD_LOCK_AFTER_METHOD -> true;
             default -> false;
         };
     }
@@ -46,7 +45,7 @@ enum Layer {
     Layer untilCommit() {
         return switch (this) {
             case ANNOTATION_AFTER_METHOD, MONO -> ANNOTATION;
-            case RUN_AFTER_METHOD, EXECUTE -> RUN;
+            case RUN_AFTER_METHOD -> RUN;
             case HANDLE, HANDLE_WITH_CALLBACK -> HANDLE_AFTER_TRANSACTION;
             case THREAD_LOCK, THREAD_LOCK_AFTER_METHOD -> THREAD_LOCK_AFTER_TRANSACTION;
             default -> this;

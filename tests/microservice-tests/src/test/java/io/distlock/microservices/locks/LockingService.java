@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -115,7 +114,6 @@ final class LockingService {
             case MONO -> methods.mono(id, work).block();
             case RUN -> locks.run(request, work::run);
             case RUN_AFTER_METHOD -> locks.run(request.withRelease(AFTER_METHOD), work::run);
-            case EXECUTE -> execute(request, work);
             case HANDLE -> withHandle(request, work);
             case HANDLE_AFTER_TRANSACTION -> withHandle(request.withRelease(AFTER_TRANSACTION), work);
             case HANDLE_WITH_CALLBACK -> withCallback(request, work);
@@ -124,15 +122,6 @@ final class LockingService {
             case THREAD_LOCK_AFTER_TRANSACTION -> withThreadLock(request.withRelease(AFTER_TRANSACTION), work);
             case OPTIMISTIC -> methods.optimistic(id, work);
             case TRANSACTIONAL_OPTIMISTIC -> methods.optimisticTransactional(id, work);
-        }
-    }
-
-    @SuppressWarnings("deprecation")
-    private void execute(LockRequest request, Runnable work) {
-        try {
-            locks.execute(request, Executors.callable(work));
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -32,7 +32,7 @@ public record TccProperties(
     private static final Duration RETENTION_MIN = Duration.ofDays(1);
 
     public TccProperties {
-        new TccOptions(argumentsLengthMax, statementTimeout);
+        optionsOf(argumentsLengthMax, statementTimeout);
         if (retention.compareTo(RETENTION_MIN) < 0) {
             throw new IllegalArgumentException(
                     "distlock.txn.tcc.retention is %s, must be at least %s".formatted(retention, RETENTION_MIN));
@@ -45,7 +45,11 @@ public record TccProperties(
     }
 
     TccOptions options() {
-        return new TccOptions(argumentsLengthMax, statementTimeout);
+        return optionsOf(argumentsLengthMax, statementTimeout);
+    }
+
+    private static TccOptions optionsOf(int argumentsLengthMax, Duration statementTimeout) {
+        return TccOptions.defaults().withArgumentsLengthMax(argumentsLengthMax).withStatementTimeout(statementTimeout);
     }
 
     /** Name of the manager of one participant, null for the only or primary one. */

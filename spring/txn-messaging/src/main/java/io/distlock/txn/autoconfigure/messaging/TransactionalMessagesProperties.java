@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.messaging;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -25,7 +24,6 @@ public record TransactionalMessagesProperties(
         @DefaultValue("10s") Duration retryInterval,
         @DefaultValue("false") boolean ordered) {
 
-    @ConstructorBinding
     public TransactionalMessagesProperties {
         if (connections < 1) {
             throw new IllegalArgumentException(
@@ -36,11 +34,5 @@ public record TransactionalMessagesProperties(
                     "distlock.txn.messages.retry-interval is %d ms, must be at least 1s. A number without a unit means milliseconds"
                             .formatted(retryInterval.toMillis()));
         }
-    }
-
-    /** Creates settings without ordering. */
-    public TransactionalMessagesProperties(
-            boolean enabled, @Nullable String dataSource, int connections, Duration retryInterval) {
-        this(enabled, dataSource, connections, retryInterval, false);
     }
 }
