@@ -14,10 +14,8 @@
   <description>Starter for distributed transactions with Spring Boot</description>
 
   <properties>
-    <automatic.module.name>io.distlock.txn.autoconfigure</automatic.module.name>
+    <automatic.module.name>io.distlock.txn.starter</automatic.module.name>
     <failsafe.useModulePath>false</failsafe.useModulePath>
-    <!-- ModiTect rejects the jar of an earlier build, which already has a descriptor -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
   <dependencies>
@@ -205,54 +203,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-invoker-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <!-- a clone that has built an earlier release still has its classes here, and they would hide the current ones -->
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>stale-classes</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Applications require this module name, and Maven puts only required modules on the module path. javac cannot compile the
-             descriptor, because the parts have no module names until they are packaged -->
-        <groupId>org.moditect</groupId>
-        <artifactId>moditect-maven-plugin</artifactId>
-        <version>1.3.0.Final</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>add-module-info</goal>
-            </goals>
-            <configuration>
-              <overwriteExistingFiles>true</overwriteExistingFiles>
-              <module>
-                <moduleInfoSource>
-                  module ${automatic.module.name} {
-                    requires transitive io.distlock.txn.autoconfigure.base;
-                    requires transitive io.distlock.txn.autoconfigure.messaging;
-                    requires transitive io.distlock.txn.autoconfigure.remote;
-                  }
-                </moduleInfoSource>
-              </module>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

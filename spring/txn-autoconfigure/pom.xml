@@ -15,7 +15,7 @@
   <description>Spring Boot auto-configuration of distributed transactions; applications use a starter instead</description>
 
   <properties>
-    <automatic.module.name>io.distlock.txn.autoconfigure.base</automatic.module.name>
+    <automatic.module.name>io.distlock.txn.autoconfigure</automatic.module.name>
   </properties>
 
   <dependencies>

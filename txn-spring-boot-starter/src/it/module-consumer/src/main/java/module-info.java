@@ -1,5 +1,8 @@
 module example {
+    requires io.distlock.txn;
     requires io.distlock.txn.autoconfigure;
+    requires io.distlock.txn.autoconfigure.messaging;
+    requires io.distlock.txn.autoconfigure.remote;
     requires spring.aop;
     requires spring.beans;
     requires spring.boot;
