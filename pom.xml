@@ -724,40 +724,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit-and-license</id>
-            <goals>
-              <goal>bsh-property</goal>
-              <goal>add-resource</goal>
-            </goals>
-            <configuration>
-              <!-- a project that inherits from the published POM has no root folder, and gets neither -->
-              <source>
-                parent = project;
-                while (parent.hasParent() &amp;&amp; !parent.getArtifactId().equals("distlock-parent")) parent = parent.getParent();
-                root = parent.getBasedir();
-                if (root != null) {
-                  project.getProperties().setProperty("build.root", root.getPath());
-                  this.interpreter.source(root + "/.mvn/commit.bsh");
-                }
-              </source>
-              <resources>
-                <resource>
-                  <directory>${build.root}/.</directory>
-                  <includes>
-                    <include>LICENSE</include>
-                  </includes>
-                  <targetPath>${license.folder}</targetPath>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- "./mvnw spotless:apply" formats the code, and ".ci/run format" checks it -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -809,6 +775,83 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- a project that inherits from the published POM lacks this file, and gets neither the commit nor the license -->
+      <id>commit-and-license</id>
+      <activation>
+        <file>
+          <exists>${maven.multiModuleProjectDirectory}/.mvn/revision.txt</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- git-commit-id would report the commit of the main checkout in a linked worktree -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>buildnumber-maven-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration>
+              <buildNumberPropertyName>build.commit</buildNumberPropertyName>
+              <getRevisionOnlyOnce>true</getRevisionOnlyOnce>
+              <revisionOnScmFailure>unknown</revisionOnScmFailure>
+              <!-- selects git; nothing connects to this address -->
+              <urlScm>scm:git:file:///</urlScm>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>create</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>commit-and-license</id>
+                <goals>
+                  <goal>add-resource</goal>
+                </goals>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}/.</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                      <targetPath>${license.folder}</targetPath>
+                    </resource>
+                    <resource>
+                      <!-- the jar plugin ignores the manifest when it checks whether a jar is up to date, but sees this file change -->
+                      <directory>${maven.multiModuleProjectDirectory}/.mvn</directory>
+                      <includes>
+                        <include>revision.txt</include>
+                      </includes>
+                      <filtering>true</filtering>
+                      <targetPath>META-INF/maven/${project.groupId}/${project.artifactId}</targetPath>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- sources that are unpacked inside another repository must not get that repository's commit -->
+      <id>without-git</id>
+      <activation>
+        <file>
+          <missing>${maven.multiModuleProjectDirectory}/.git</missing>
+        </file>
+      </activation>
+      <properties>
+        <build.commit>unknown</build.commit>
+      </properties>
+    </profile>
     <profile>
       <!-- tests, samples and pages -->
       <id>unpublished</id>
