@@ -56,7 +56,7 @@ class LinkageIT {
         ClassLoader oldest = ClassPaths.loader(ClassPaths.oldest());
         Problems problems = mock(Problems.class);
 
-        Stream.of(LibraryHook.values()).forEach(hook -> hook.check(oldest, problems));
+        Stream.of(LibraryHook.values()).forEach(hook -> hook.check(oldest, problems, () -> true));
 
         verifyNoInteractions(problems);
     }
