@@ -29,7 +29,6 @@ class OptionalClassesTests {
             .withPropertyValues(
                     "distlock.txn.log.type=memory",
                     "distlock.txn.log.memory.allowed=true",
-                    "distlock.enabled=false",
                     "distlock.txn.http.enabled=true",
                     "distlock.txn.http.service=shop",
                     "distlock.txn.http.secret=0123456789abcdef0123456789abcdef",

@@ -110,7 +110,7 @@ class ServiceListTests {
         runner.withPropertyValues("distlock.txn.http.enabled=false", "distlock.txn.messages.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
         runner.withPropertyValues("distlock.txn.timeot=5s")
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("distlock.txn.timeot"));
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("distlock.txn.timeot"));
     }
 
     @Test

@@ -162,7 +162,6 @@ class XaHttpTccIT {
                 "--spring.main.banner-mode=off",
                 "--spring.docker.compose.enabled=false",
                 "--test.databases=" + url(""),
-                "--distlock.enabled=false",
                 "--distlock.txn.log.type=jdbc",
                 "--distlock.txn.log.jdbc.data-source=logDatabase",
                 "--distlock.txn.tcc.initialize-schema=always",

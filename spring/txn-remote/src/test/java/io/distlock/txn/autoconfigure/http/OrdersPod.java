@@ -121,7 +121,6 @@ final class OrdersPod implements AutoCloseable {
                 "server.tomcat.threads.max=30",
                 "own.database=" + url + service,
                 "log.database=" + url + "log",
-                "distlock.enabled=false",
                 "distlock.txn.log.type=jdbc",
                 "distlock.txn.log.jdbc.data-source=logDatabase",
                 "distlock.txn.log.jdbc.initialize-schema=never",

@@ -36,7 +36,6 @@ record Pod(String service, ConfigurableApplicationContext context) implements Au
                 "spring.application.name=" + service,
                 "spring.main.banner-mode=off",
                 "server.port=0",
-                "distlock.enabled=false",
                 "distlock.txn.log.type=shared",
                 "distlock.txn.http.enabled=true",
                 "distlock.txn.http.secret=" + SECRET,
@@ -49,6 +48,8 @@ record Pod(String service, ConfigurableApplicationContext context) implements Au
             all.add("distlock.txn.http.targets.%s.url=%s".formatted(name, gateway.url()));
             all.add("distlock.txn.http.targets.%s.connect-timeout=10s".formatted(name));
             all.add("distlock.txn.http.targets.%s.order-timeout=30s".formatted(name));
+            // Tests count and drop the requests at the gateway, and the time of a probe depends on the clock.
+            all.add("distlock.txn.http.targets.%s.probe=false".formatted(name));
         });
         all.addAll(Arrays.asList(properties));
         ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)

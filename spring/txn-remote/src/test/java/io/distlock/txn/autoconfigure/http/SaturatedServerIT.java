@@ -201,7 +201,6 @@ class SaturatedServerIT {
                         "server.shutdown=immediate",
                         "server.tomcat.threads.max=" + THREADS,
                         "server.tomcat.threads.min-spare=1",
-                        "distlock.enabled=false",
                         "distlock.txn.log.type=memory",
                         "distlock.txn.log.memory.allowed=true",
                         "distlock.txn.shutdown-timeout=10ms",
