@@ -8,7 +8,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StrictMetadataTests {
 
     @ParameterizedTest
-    @ValueSource(strings = {"distlock-autoconfigure", "spring/txn-autoconfigure", "starters/consensus-spring-boot-starter"})
+    @ValueSource(
+            strings = {"distlock-autoconfigure", "spring/txn-autoconfigure", "starters/consensus-spring-boot-starter"})
     void strictIsTrueByDefault(String module) {
         String metadata = Repository.read(Repository.ROOT.resolve(
                 module + "/src/main/resources/META-INF/additional-spring-configuration-metadata.json"));
