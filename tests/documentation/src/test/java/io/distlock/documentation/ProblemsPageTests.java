@@ -1,8 +1,8 @@
 package io.distlock.documentation;
 
-import io.distlock.diagnostics.DefaultAction;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distlock.diagnostics.DefaultAction;
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.catalog.Catalogs;
 import java.io.IOException;
@@ -48,7 +48,8 @@ class ProblemsPageTests {
         assertThat(PROBLEMS)
                 .extracting(Problem::definition)
                 .filteredOn(definition -> definition.defaultAction() == DefaultAction.REJECTED)
-                .allSatisfy(definition -> assertThat(definition.remedy()).as(definition.id()).isNotEmpty());
+                .allSatisfy(definition ->
+                        assertThat(definition.remedy()).as(definition.id()).isNotEmpty());
     }
 
     @Test

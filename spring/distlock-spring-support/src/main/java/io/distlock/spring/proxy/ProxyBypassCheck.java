@@ -205,8 +205,10 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         // These need beans of distlock, which a failed startup can no longer create.
         inspect(type, () -> {
             annotation.checkDeclarations(type, findings);
-            annotation.fallbackMethods(type).forEach(method -> fallbacks.add(new Callbacks.Callback(
-                        method, "a fallback method", "Let the fallback call another bean.", false)));
+            annotation
+                    .fallbackMethods(type)
+                    .forEach(method -> fallbacks.add(new Callbacks.Callback(
+                            method, "a fallback method", "Let the fallback call another bean.", false)));
         });
         checkCallbacks(type, fallbacks);
         Set<Method> unproxied = Stream.concat(callbacks.stream(), fallbacks.stream())

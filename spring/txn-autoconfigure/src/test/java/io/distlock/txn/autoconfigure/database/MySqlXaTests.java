@@ -52,10 +52,8 @@ class MySqlXaTests {
         when(server.getMetaData().getURL()).thenReturn("jdbc:mariadb:sequential://a,b/orders?transactionReplay=true");
 
         assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> MySqlXa.reportReplay(
-                        "orders",
-                        server,
-                        ApplicationProblems.create(new MockEnvironment())))
+                .isThrownBy(
+                        () -> MySqlXa.reportReplay("orders", server, ApplicationProblems.create(new MockEnvironment())))
                 .withMessageContainingAll(DatabaseProblem.TRANSACTION_REPLAY.tag(), "'orders'");
     }
 

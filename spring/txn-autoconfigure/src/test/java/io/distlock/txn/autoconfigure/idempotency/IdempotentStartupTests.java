@@ -87,14 +87,20 @@ class IdempotentStartupTests {
 
     @Test
     void selfInvocationFailsStartup() {
-        runner.withBean(SelfInvocation.class)
-                .run(context -> assertThat(context).getFailure().rootCause().message().containsPattern("@Idempotent on .*SelfInvocation"));
+        runner.withBean(SelfInvocation.class).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .message()
+                .containsPattern("@Idempotent on .*SelfInvocation"));
     }
 
     @Test
     void selfInvocationFromAnotherIdempotentMethodFailsStartup() {
-        runner.withBean(Batch.class)
-                .run(context -> assertThat(context).getFailure().rootCause().message().containsPattern("@Idempotent on .*Batch.run"));
+        runner.withBean(Batch.class).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .message()
+                .containsPattern("@Idempotent on .*Batch.run"));
     }
 
     @Test

@@ -74,9 +74,7 @@ class ReactivePrincipalCheckTests {
                         DataSource.class,
                         () -> new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"))
                 .withBean(handler)
-                .withPropertyValues(
-                        "distlock.txn.idempotency.enabled=true",
-                        "distlock.diagnostics.reject=*")
+                .withPropertyValues("distlock.txn.idempotency.enabled=true", "distlock.diagnostics.reject=*")
                 .run(context -> assertThat(context.getStartupFailure()).isNull());
     }
 

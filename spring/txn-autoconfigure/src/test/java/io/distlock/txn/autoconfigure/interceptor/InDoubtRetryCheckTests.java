@@ -29,8 +29,7 @@ class InDoubtRetryCheckTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     DistributedTransactionAutoConfiguration.class, DistributedTransactionAdviceAutoConfiguration.class))
-            .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
+            .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     @Test
     void retriesOfAnUnknownOutcomeWarn() {

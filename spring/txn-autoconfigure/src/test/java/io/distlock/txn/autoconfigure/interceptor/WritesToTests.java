@@ -161,7 +161,10 @@ class WritesToTests {
 
     @Test
     void selfInvocationIsRejectedUnlessTheCallerHasTheNames() {
-        runner.withUserConfiguration(CallsItself.class).run(context -> assertThat(context).getFailure().rootCause().message()
+        runner.withUserConfiguration(CallsItself.class).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .message()
                 .contains(AnnotationProblem.SELF_INVOCATION.tag(), "withoutNames()")
                 .doesNotContain("withNames()"));
     }

@@ -59,8 +59,7 @@ class RetriedTryTests {
             .withUserConfiguration(Retries.class)
             .withBean(DataSource.class, () -> database)
             .withBean(Card.class, () -> new Card(this::charge, refunds::add))
-            .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
+            .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -20,8 +20,7 @@ class StepPropagationTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(TccDatabaseIT.CONFIGURATION)
             .withBean(DataSource.class, () -> JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "sa", ""))
-            .withPropertyValues(
-                    "distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
+            .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     private final ApplicationContextRunner rejecting = runner.withPropertyValues("distlock.diagnostics.reject=tcc.*");
 

@@ -84,8 +84,9 @@ class TccStartTests {
     void changedArgumentIsRejectedUnlessItIsAccepted() {
         ApplicationContextRunner tagging = runner.withBean(Tags.class);
 
-        tagging.withPropertyValues("distlock.diagnostics.warn=tcc.argument-changed").run(
-                context -> assertThat(tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
+        tagging.withPropertyValues("distlock.diagnostics.warn=tcc.argument-changed")
+                .run(context -> assertThat(
+                                tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
                         .isOne());
         tagging.run(context -> assertThatThrownBy(
                         () -> tag(context.getBean(TransactionCoordinator.class), context.getBean(Tags.class)))
@@ -150,24 +151,25 @@ class TccStartTests {
 
     @Test
     void distributedTransactionInsideOfALocalOneIsToldOnce() {
-        runner.withPropertyValues("distlock.diagnostics.warn=txn.inside-local-transaction").run(context -> {
-            for (int i = 0; i < 2; i++) {
-                context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
-                    try {
-                        context.getBean(SpringTransactionCoordinator.class)
-                                .execute(TransactionOptions.of("inner"), () -> "");
-                    } catch (Exception e) {
-                        throw new IllegalStateException(e);
+        runner.withPropertyValues("distlock.diagnostics.warn=txn.inside-local-transaction")
+                .run(context -> {
+                    for (int i = 0; i < 2; i++) {
+                        context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
+                            try {
+                                context.getBean(SpringTransactionCoordinator.class)
+                                        .execute(TransactionOptions.of("inner"), () -> "");
+                            } catch (Exception e) {
+                                throw new IllegalStateException(e);
+                            }
+                        });
                     }
-                });
-            }
 
-            assertThat(warnings())
-                    .filteredOn(warning -> warning.contains(TransactionProblem.INSIDE_LOCAL_TRANSACTION.tag()))
-                    .singleElement()
-                    .asString()
-                    .contains("'inner'");
-        });
+                    assertThat(warnings())
+                            .filteredOn(warning -> warning.contains(TransactionProblem.INSIDE_LOCAL_TRANSACTION.tag()))
+                            .singleElement()
+                            .asString()
+                            .contains("'inner'");
+                });
     }
 
     @TccParticipant("stock")

@@ -73,17 +73,18 @@ class TryCallbacksTests {
 
     @Test
     void acceptedListenerWarnsOnceAndStillRuns(CapturedOutput output) {
-        runner.withPropertyValues("distlock.diagnostics.warn=tcc.callback-in-try").run(context -> {
-            insideTry = () -> context.publishEvent("reserved");
+        runner.withPropertyValues("distlock.diagnostics.warn=tcc.callback-in-try")
+                .run(context -> {
+                    insideTry = () -> context.publishEvent("reserved");
 
-            transact(context, context.getBean(Stock.class)::reserve);
-            transact(context, context.getBean(Stock.class)::reserve);
+                    transact(context, context.getBean(Stock.class)::reserve);
+                    transact(context, context.getBean(Stock.class)::reserve);
 
-            assertThat(received).hasSize(2);
-            assertThat(output.getAll())
-                    .containsOnlyOnce(TccProblem.CALLBACK_IN_TRY.tag())
-                    .contains("Stock.reserve", "Listeners.after", "@Confirm");
-        });
+                    assertThat(received).hasSize(2);
+                    assertThat(output.getAll())
+                            .containsOnlyOnce(TccProblem.CALLBACK_IN_TRY.tag())
+                            .contains("Stock.reserve", "Listeners.after", "@Confirm");
+                });
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
-import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.transaction.Synchronization;
@@ -173,19 +172,23 @@ class JtaCompatibilityTests {
 
     @Test
     void acceptedOwnManagerIsReportedAtStartupAndWhenItFails(CapturedOutput output) {
-        runner.withPropertyValues("distlock.diagnostics.warn=jta.local-manager").withUserConfiguration(OwnManager.class).run(context -> {
-            assertThat(output).contains(JtaProblem.LOCAL_MANAGER.tag(), "'own'", "Remove that bean");
+        runner.withPropertyValues("distlock.diagnostics.warn=jta.local-manager")
+                .withUserConfiguration(OwnManager.class)
+                .run(context -> {
+                    assertThat(output).contains(JtaProblem.LOCAL_MANAGER.tag(), "'own'", "Remove that bean");
 
-            assertThatExceptionOfType(IllegalTransactionStateException.class)
-                    .isThrownBy(() -> context.getBean(Entries.class).both(() -> {}))
-                    .withMessageContainingAll(JtaProblem.LOCAL_TRANSACTION.tag(), "'own'", "Remove that bean");
-        });
+                    assertThatExceptionOfType(IllegalTransactionStateException.class)
+                            .isThrownBy(() -> context.getBean(Entries.class).both(() -> {}))
+                            .withMessageContainingAll(JtaProblem.LOCAL_TRANSACTION.tag(), "'own'", "Remove that bean");
+                });
     }
 
     @Test
     void unrelatedManagerThatReplacesTheJtaManagerFailsStartup() {
-        runner.withBean("other", PlatformTransactionManager.class, () -> mock())
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContainingAll(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
+        runner.withBean("other", PlatformTransactionManager.class, () -> mock()).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll(JtaProblem.MANAGER_REPLACED.tag(), "'other'"));
     }
 
     @Test
@@ -204,8 +207,10 @@ class JtaCompatibilityTests {
 
     @Test
     void ownManagerFailsStartup() {
- runner.withUserConfiguration(OwnManager.class).run(context -> assertThat(context).getFailure().rootCause()
-                        .hasMessageContainingAll(JtaProblem.LOCAL_MANAGER.tag(), "'own'"));
+        runner.withUserConfiguration(OwnManager.class).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll(JtaProblem.LOCAL_MANAGER.tag(), "'own'"));
     }
 
     @ParameterizedTest

@@ -66,7 +66,9 @@ class XaPostgresChecksIT {
     @Test
     void calledServiceIsNotAdvisedToMoveItsLog() {
         runner.withPropertyValues(
-                        "distlock.txn.log.type=jdbc", "distlock.txn.http.enabled=true", "distlock.diagnostics.reject=database.cannot-prepare")
+                        "distlock.txn.log.type=jdbc",
+                        "distlock.txn.http.enabled=true",
+                        "distlock.diagnostics.reject=database.cannot-prepare")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()

@@ -76,7 +76,8 @@ class XaStartupChecksTests {
 
     @Test
     void acceptedManagerOfTheApplicationWins() {
-        runner.withPropertyValues("distlock.diagnostics.warn=jta.manager-replaced").withBean("own", PlatformTransactionManager.class, () -> Mockito.mock())
+        runner.withPropertyValues("distlock.diagnostics.warn=jta.manager-replaced")
+                .withBean("own", PlatformTransactionManager.class, () -> Mockito.mock())
                 .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(JtaTransactionManager.class));
     }
 

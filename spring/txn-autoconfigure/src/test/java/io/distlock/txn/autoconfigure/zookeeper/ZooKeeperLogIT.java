@@ -91,8 +91,7 @@ class ZooKeeperLogIT {
 
     @Test
     void connectStringBesideAClientIsRejected() {
-        runner
-                .withBean(
+        runner.withBean(
                         "own",
                         CuratorFramework.class,
                         () -> CuratorFrameworkFactory.newClient(zooKeeper.connectString(), new RetryOneTime(1)))

@@ -12,7 +12,6 @@ import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.Application;
 import io.distlock.txn.autoconfigure.messaging.TransactionalMessagesTests.RecordingBroker;
 import io.distlock.txn.messaging.KafkaMessage;
-import io.distlock.txn.messaging.MessageRelay;
 import io.distlock.txn.messaging.TransactionalMessages;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
