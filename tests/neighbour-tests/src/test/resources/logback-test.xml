@@ -11,7 +11,6 @@
   <logger name="org.apache.activemq" level="OFF"/>
   <!-- what is broken on purpose complains, too -->
   <logger name="io.distlock.txn" level="OFF"/>
-  <logger name="io.distlock.txn.autoconfigure.jdbc.LogDataSources" level="WARN"/>
   <logger name="org.springframework.context" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>

@@ -23,7 +23,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** What somebody reads who looks for locks in the log of an application. */
 class LogLinesTests {
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock");
+    private final Logger problems = (Logger) LoggerFactory.getLogger("io.distlock.problems");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.distlock.lock");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -39,6 +40,7 @@ class LogLinesTests {
     @AfterEach
     void stop() {
         logger.detachAppender(lines);
+        problems.detachAppender(lines);
         logger.setLevel(null);
     }
 
@@ -104,6 +106,7 @@ class LogLinesTests {
 
     @Test
     void locksThatAreTurnedOffAreAWarning() {
+        problems.addAppender(lines);
         runner.withPropertyValues("distlock.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
 

@@ -135,7 +135,7 @@ public enum AnnotationProblem implements Problem {
     /**
      * A {@code @Try} method is in a class without {@code @TccParticipant}. It runs as a plain method, and is neither confirmed nor cancelled.
      *
-     * <p>A class that inherits the annotation from an interface passes if it has a field of that interface to delegate to, or is the fallback of
+     * <p>A class that inherits the annotation from an interface passes if it has a field with that interface to delegate to, or is the fallback of
      * an OpenFeign client.
      */
     TRY_WITHOUT_PARTICIPANT(

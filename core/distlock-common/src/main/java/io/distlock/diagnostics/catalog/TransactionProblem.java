@@ -48,8 +48,8 @@ public enum TransactionProblem implements Problem {
             "Move the section 'txn' directly below 'distlock', and 'services' below 'txn'."),
 
     /**
-     * As {@code txn.misplaced-services}, but the list may have another purpose. It is an environment variable or a system property, the
-     * application reads it, or {@code distlock.txn.http.enabled} is set.
+     * As {@code txn.misplaced-services}, but the list may have another purpose. It is an environment variable or a system property, is
+     * under another prefix than Spring Boot's without a {@code secret} next to it, a placeholder reads it, or {@code distlock.txn.http.enabled} is set.
      */
     UNUSED_SERVICES(
             "txn.unused-services",
@@ -251,7 +251,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Put {@code @DistributedTransaction} on the outer method. If a framework such as Spring Batch owns that transaction, make the work
      * idempotent, and use {@code REQUIRES_NEW} with {@code distlock.txn.services}, or else suspend it with {@code NOT_SUPPORTED}. In a
-     * {@code @Transactional} test, it only warns: set {@code distlock.txn.services} if the application does, or use
+     * callback after a commit, it only warns. So it does in a {@code @Transactional} test: set {@code distlock.txn.services} if the application does, or use
      * {@code @AutoConfigureTestTransactions}.
      */
     INSIDE_LOCAL_TRANSACTION(

@@ -54,6 +54,6 @@ public final class DistlockZooKeeperAutoConfiguration {
                 properties,
                 details,
                 new BeanChoice<>(CuratorFramework.class, "distlock.zookeeper.client", properties.client(), beans),
-                ApplicationProblems.of(beans));
+                beans);
     }
 }

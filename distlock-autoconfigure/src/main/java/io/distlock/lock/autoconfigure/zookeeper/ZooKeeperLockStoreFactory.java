@@ -1,5 +1,8 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
+import org.springframework.beans.factory.ListableBeanFactory;
+import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.LockProblem;
@@ -22,6 +25,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
     private final ZooKeeperLockProperties properties;
     private final ZooKeeperConnectionDetails details;
     private final BeanChoice<CuratorFramework> clients;
+    private final ListableBeanFactory beans;
     private final Problems problems;
 
     ZooKeeperLockStoreFactory(
@@ -29,12 +33,13 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
             ZooKeeperLockProperties properties,
             ZooKeeperConnectionDetails details,
             BeanChoice<CuratorFramework> clients,
-            Problems problems) {
+            ListableBeanFactory beans) {
         this.rootNode = rootNode;
         this.properties = properties;
         this.details = details;
         this.clients = clients;
-        this.problems = problems;
+        this.beans = beans;
+this.problems = ApplicationProblems.of(beans);
     }
 
     @Override
@@ -57,6 +62,8 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         options();
         if (clients.chosen().isEmpty()) {
             requireServers();
+        } else if (!String.join("", properties.connectString()).isBlank() && !PropertyEntry.isReferencedIn(beans, "distlock.zookeeper.connect-string")) {
+            problems.reportAtStartup(LockProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
         }
     }
 
@@ -72,9 +79,6 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         validate();
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
-            if (hasServers()) {
-                problems.reportAtStartup(LockProblem.UNUSED_CONNECT_STRING, bean.get());
-            }
             return new Created(ZooKeeperLockStore.create(clients.get(bean.get()), options()), () -> {});
         }
         OwnZooKeeperClient own = client();

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -223,10 +225,20 @@ class DistlockZooKeeperAutoConfigurationTests {
     }
 
     @Test
-    void connectStringBesideAClientIsRejected() {
-        two.withPropertyValues(SERVERS).run(context -> assertThatThrownBy(
-                        () -> context.getBean(LockEngines.class).engine(""))
-                .hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
+    void connectStringBesideAClientFailsStartup() {
+        two.withPropertyValues(SERVERS).run(context -> assertThat(context).getFailure().rootCause().hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
+    }
+
+    @Test
+    void clientCanBeBuiltFromTheConnectString() {
+        runner.withPropertyValues(SERVERS).withUserConfiguration(ClientFromProperty.class).run(context -> assertThat(context.getBean(LockEngines.class).engine("")).isNotNull());
+    }
+
+    static class ClientFromProperty {
+        @Bean
+        CuratorFramework curator(@Value("${distlock.zookeeper.connect-string}") String servers) {
+            return client();
+        }
     }
 
     @Test

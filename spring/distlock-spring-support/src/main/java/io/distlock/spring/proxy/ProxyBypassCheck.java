@@ -74,7 +74,9 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
     public Object postProcessBeforeInitialization(Object instance, String name) {
         if (annotation.isCandidate(instance.getClass()) && !AopUtils.isAopProxy(instance)) {
             Bean bean = new Bean(name, ClassUtils.getUserClass(instance));
-            if (!checkedBeans.contains(bean)) {
+            if (MockitoMocks.isMock(instance)) {
+                checkedBeans.add(bean);
+            } else if (!checkedBeans.contains(bean)) {
                 int known = rejections.collected().size();
                 inspect(bean.type(), () -> checkBeforeInitialization(bean));
                 if (rejections.collected().size() > known) {
@@ -93,7 +95,7 @@ public final class ProxyBypassCheck implements BeanPostProcessor, SmartInitializ
         Class<?> type = AopProxyUtils.ultimateTargetClass(instance);
         if (annotation.isCandidate(type)) {
             Bean bean = new Bean(name, ClassUtils.getUserClass(type));
-            if (!started) {
+            if (!started && !checkedBeans.contains(bean)) {
                 afterStartup.add(new Created(bean, instance));
             } else {
                 check(bean, instance);

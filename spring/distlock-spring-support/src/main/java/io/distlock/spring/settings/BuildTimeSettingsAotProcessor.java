@@ -6,11 +6,13 @@ import org.springframework.beans.factory.aot.BeanFactoryInitializationAotContrib
 import org.springframework.beans.factory.aot.BeanFactoryInitializationAotProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** Generates the code that registers the {@link BuildTimeSettings} of a context. Stateless. */
+/** Generates the code that registers the {@link BuildTimeSettings} of a context. Fails on rejected settings, because
+ * no lifecycle starts here, and a native image does not check them again. Stateless. */
 final class BuildTimeSettingsAotProcessor implements BeanFactoryInitializationAotProcessor {
 
     @Override
     public BeanFactoryInitializationAotContribution processAheadOfTime(ConfigurableListableBeanFactory beans) {
+        ApplicationProblems.of(beans).startup().failIfAny();
         String values = BuildTimeSettings.of(beans).values();
         return (generation, code) -> {
             GeneratedMethod generated = code.getMethods()

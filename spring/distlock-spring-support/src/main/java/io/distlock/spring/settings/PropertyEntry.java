@@ -1,5 +1,6 @@
 package io.distlock.spring.settings;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -35,15 +36,20 @@ public record PropertyEntry(PropertySource<?> source, String name) {
 
     /** Whether a placeholder in another property refers to this one. */
     public boolean isReferencedIn(ConfigurableEnvironment environment) {
-        return allOf(environment).anyMatch(other -> isReferencedIn(other.rawValue()));
+        return allOf(environment).anyMatch(other -> refersTo(other.rawValue(), name));
     }
 
-    /** Whether a placeholder in the class of a bean refers to this property, as in {@code @Value}. Reads the class file of every bean. */
-    public boolean isReferencedIn(ListableBeanFactory beans) {
+    /** Whether a placeholder in the class of a bean refers to the property, as in {@code @Value}. Reads the class file of every bean. */
+    public static boolean isReferencedIn(ListableBeanFactory beans, String name) {
         return Stream.of(beans.getBeanDefinitionNames())
                 .flatMap(bean -> Stream.<Class<?>>ofNullable(beans.getType(bean, false)))
                 .map(type -> classFileOf(ClassUtils.getUserClass(type)))
-                .anyMatch(this::isReferencedIn);
+                .anyMatch(text -> refersTo(text, name));
+    }
+
+    /** YAML turns a section or list without content into a property. */
+    public boolean isEmpty() {
+        return List.of("", "{}", "[]").contains(rawValue());
     }
 
     boolean isSystemProperty() {
@@ -56,7 +62,7 @@ public record PropertyEntry(PropertySource<?> source, String name) {
                 source instanceof MapPropertySource map ? map.getSource().get(name) : source.getProperty(name), "");
     }
 
-    private boolean isReferencedIn(String text) {
+    private static boolean refersTo(String text, String name) {
         return PLACEHOLDER
                 .matcher(text)
                 .results()

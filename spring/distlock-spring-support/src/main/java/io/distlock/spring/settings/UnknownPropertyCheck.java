@@ -64,7 +64,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                 candidates.stream()
                         .filter(candidate -> !candidate.isIn(known) && candidate.isMeantFor(known))
                         .filter(candidate ->
-                                !candidate.isEmpty() && !candidate.entry().isReferencedIn(environment))
+                                !candidate.entry().isEmpty() && !candidate.entry().isReferencedIn(environment))
                         .toList(),
                 known,
                 beans);
@@ -78,7 +78,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             if (intended.isEmpty()) {
                 unused.add("%s is not a known property and has no effect; the nearest name is %s."
                         .formatted(candidate.label(), candidate.nearest(known)));
-            } else if (!candidate.entry().isReferencedIn(beans)) {
+            } else if (!PropertyEntry.isReferencedIn(beans, candidate.entry().name())) {
                 problems.reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, candidate.label(), intended.get());
             }
         }
@@ -106,11 +106,6 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                 return known.stream().anyMatch(property -> property.name().startsWith(section));
             }
             return !isVariable();
-        }
-
-        /** YAML turns a section without content into a property. */
-        boolean isEmpty() {
-            return entry.rawValue().isEmpty() || entry.rawValue().equals("{}");
         }
 
         /** The name, which is the same for all elements of a list. */

@@ -1,5 +1,7 @@
 package io.distlock.spring.settings;
 
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.aot.hint.RuntimeHints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -168,6 +170,19 @@ class ApplicationProblemsTests {
                             .isEqualTo(2);
                     assertThat(output).doesNotContain("[distlock:");
                 });
+    }
+
+    @Test
+    void rejectedSettingFailsAheadOfTimeProcessing() {
+        try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+            TestPropertyValues.of("distlock.diagnostics.reject=config.unknown-problem,lock.missing").applyTo(context);
+            context.register(DiagnosticsConfiguration.class);
+            context.refreshForAotProcessing(new RuntimeHints());
+
+            assertThatExceptionOfType(ConfigurationException.class)
+                    .isThrownBy(() -> new BuildTimeSettingsAotProcessor().processAheadOfTime(context.getBeanFactory()))
+                    .withMessageContaining(ConfigProblem.UNKNOWN_PROBLEM.tag());
+        }
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure;
 
+import io.distlock.spring.settings.NearestName;
+import java.util.List;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.settings.PropertyEntry;
@@ -20,7 +22,7 @@ record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactor
     void check(Problems problems) {
         PropertyEntry.allOf(environment).forEach(entry -> {
             Matcher list = SERVICES.matcher(entry.name());
-            if (list.matches() && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {
+            if (list.matches() && !entry.isEmpty() && !entry.name().startsWith("logging.level.") && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {
                 problems.reportAtStartup(
                         isMisplaced(entry) ? TransactionProblem.MISPLACED_SERVICES : TransactionProblem.UNUSED_SERVICES,
                         list.group(1));
@@ -33,21 +35,16 @@ record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactor
         return !entry.isOfProcess()
                 && ValueBindHandler.booleanOf(environment, "distlock.txn.http.enabled")
                         .isEmpty()
-                && !isBound(entry)
+                && entry.name().contains(".") && isMeantForDistlock(entry.name())
                 && !entry.isReferencedIn(environment)
-                && !entry.isReferencedIn(beans);
+                && !PropertyEntry.isReferencedIn(beans, entry.name());
     }
 
-    /** Spring Boot's own prefixes, such as {@code server}, have no such list. */
-    private boolean isBound(PropertyEntry entry) {
-        return Stream.of(beans.getBeanDefinitionNames()).anyMatch(bean -> {
-            Class<?> type = beans.getType(bean, false);
-            ConfigurationProperties bound = beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
-            return bound != null
-                    && type != null
-                    && entry.name().startsWith(bound.prefix() + ".")
-                    && !bound.prefix().matches("(distlock|spring)(\\..*)?")
-                    && !type.getName().startsWith("org.springframework.");
-        });
+    /** Under an application's own prefix, only a secret next to the list shows that the section is meant for distlock. */
+    private boolean isMeantForDistlock(String name) {
+        String root = name.substring(0, name.indexOf('.'));
+        return List.of("txn", "spring", "server", "management").contains(root)
+                || NearestName.of(root, List.of("distlock")).isPresent()
+                || environment.containsProperty(name.substring(0, name.lastIndexOf('.')) + ".secret");
     }
 }

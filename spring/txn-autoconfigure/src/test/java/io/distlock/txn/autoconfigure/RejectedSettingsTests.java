@@ -30,7 +30,7 @@ import org.springframework.context.support.GenericApplicationContext;
 @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
 class RejectedSettingsTests {
 
-    private static final String OWN_LIST = "shop.txn.services=order,stock";
+    private static final String OWN_LIST = "txn.services=order,stock";
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -61,9 +61,9 @@ class RejectedSettingsTests {
     @Test
     void servicesThatMayHaveAnotherPurposeOnlyWarn(CapturedOutput output) {
         List<ApplicationContextRunner> applications = List.of(
-                runner.withPropertyValues(OWN_LIST).withUserConfiguration(Bound.class),
+                runner.withPropertyValues("shop." + OWN_LIST),
                 runner.withPropertyValues(OWN_LIST).withBean(Injected.class),
-                runner.withPropertyValues(OWN_LIST, "shop.partners=${shop.txn.services}"),
+                runner.withPropertyValues(OWN_LIST, "shop.partners=${txn.services}"),
                 runner.withPropertyValues(OWN_LIST, "distlock.txn.http.enabled=false"),
                 runner.withSystemProperties(OWN_LIST),
                 runner.withInitializer(context -> TestPropertyValues.of("SHOP_TXN_SERVICES=order")
@@ -73,6 +73,19 @@ class RejectedSettingsTests {
 
         assertThat(output.getAll().lines().filter(line -> line.contains(TransactionProblem.UNUSED_SERVICES.tag())))
                 .hasSameSizeAs(applications);
+    }
+
+    @Test
+    void listWithASecretIsRejectedUnderAnyPrefix() {
+        runner.withPropertyValues("feign." + OWN_LIST, "feign.txn.secret=x").run(context -> assertThat(context).getFailure().hasStackTraceContaining(TransactionProblem.MISPLACED_SERVICES.tag()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"logging.level.com.example.txn.services=debug", "txn.services="})
+    void logLevelOrEmptyListIsNotReported(String property, CapturedOutput output) {
+        runner.withPropertyValues(property).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).doesNotContain(TransactionProblem.UNUSED_SERVICES.tag());
     }
 
     @Test
@@ -142,11 +155,5 @@ class RejectedSettingsTests {
         public void place() {}
     }
 
-    @EnableConfigurationProperties(Shop.class)
-    static class Bound {}
-
-    @ConfigurationProperties("shop.txn")
-    record Shop(List<String> services) {}
-
-    record Injected(@Value("${shop.txn.services}") String services) {}
+    record Injected(@Value("${txn.services}") String services) {}
 }

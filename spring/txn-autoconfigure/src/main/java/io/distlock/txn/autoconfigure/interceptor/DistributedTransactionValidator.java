@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
@@ -54,7 +57,8 @@ public final class DistributedTransactionValidator
     public void setBeanFactory(BeanFactory factory) {
         if (factory instanceof ConfigurableListableBeanFactory all) {
             beans = all;
-            bypasses = new ProxyBypassCheck(new TransactionAnnotation(), all, problems);
+            boolean isJta = ValueBindHandler.booleanOf(all.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class), "distlock.txn.xa.enabled").orElse(false);
+            bypasses = new ProxyBypassCheck(new TransactionAnnotation(isJta), all, problems);
         }
     }
 

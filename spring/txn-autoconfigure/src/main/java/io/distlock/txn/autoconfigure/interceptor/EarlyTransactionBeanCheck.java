@@ -9,7 +9,7 @@ import java.lang.reflect.Method;
 /** Reports annotated beans that were created too early to be proxied. {@link DistributedTransactionValidator} never sees them. Thread-safe. */
 public final class EarlyTransactionBeanCheck extends EarlyBeanCheck {
 
-    private final TransactionAnnotation annotation = new TransactionAnnotation();
+    private final TransactionAnnotation annotation = new TransactionAnnotation(false);
     private final Findings findings;
 
     public EarlyTransactionBeanCheck(Problems problems) {

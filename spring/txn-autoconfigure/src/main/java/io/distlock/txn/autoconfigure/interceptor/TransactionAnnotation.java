@@ -1,5 +1,11 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_MANDATORY;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.proxy.ComposedAnnotations;
 import io.distlock.spring.proxy.Findings;
@@ -18,11 +24,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Determines when a {@link DistributedTransaction} has no effect. Stateless. */
+/** Determines when a {@link DistributedTransaction} has no effect. Thread-safe. */
 final class TransactionAnnotation implements ProxiedAnnotation {
 
     private static final Set<Propagation> IN_TRANSACTION =
             Set.of(Propagation.REQUIRED, Propagation.REQUIRES_NEW, Propagation.MANDATORY);
+
+    private final TransactionAttributeSource transactional = new AnnotationTransactionAttributeSource(false);
+    private final boolean isJta;
+
+    /** @param isJta whether {@code @Transactional} begins a distributed transaction too */
+    TransactionAnnotation(boolean isJta) {
+        this.isJta = isJta;
+    }
 
     @Override
     public Class<? extends Annotation> type() {
@@ -50,7 +64,7 @@ final class TransactionAnnotation implements ProxiedAnnotation {
         Propagation present = propagationOf(caller, callerType).orElse(Propagation.SUPPORTS);
         boolean inTransaction = IN_TRANSACTION.contains(present) || TccAnnotations.isTry(callerType, caller);
         return switch (needed) {
-            case REQUIRED -> !inTransaction;
+            case REQUIRED -> !inTransaction && !runsInJta(caller, callerType);
             // an overload or overriding method delegates within the transaction that it has begun
             case REQUIRES_NEW -> present != needed || !caller.getName().equals(method.getName());
             case NOT_SUPPORTED, NEVER -> inTransaction;
@@ -76,6 +90,11 @@ final class TransactionAnnotation implements ProxiedAnnotation {
                 && hasCallableMethod(beanType)) {
             findings.report(AnnotationProblem.NO_PUBLIC_METHOD, beanType);
         }
+    }
+
+    private boolean runsInJta(Method method, Class<?> type) {
+        TransactionAttribute attribute = isJta ? transactional.getTransactionAttribute(method, type) : null;
+        return attribute != null && Set.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_MANDATORY).contains(attribute.getPropagationBehavior());
     }
 
     private static boolean hasCallableMethod(Class<?> type) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DecisionLogException;
@@ -114,8 +115,9 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     protected Object doGetTransaction() {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
         boolean isInLocal = current == null && TransactionSynchronizationManager.isActualTransactionActive();
-        return new TransactionObject(
-                current, isInLocal, isInLocal && !TransactionSynchronizationManager.isCurrentTransactionReadOnly());
+        // A transaction that has ended stays active during afterCompletion, where after-commit listeners run, but without synchronization.
+        boolean isInWritingLocal = isInLocal && TransactionSynchronizationManager.isSynchronizationActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        return new TransactionObject(current, isInLocal, isInWritingLocal);
     }
 
     @Override
@@ -153,7 +155,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             TransactionProblem problem = isIntended
                     ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
                     : TransactionProblem.INSIDE_LOCAL_TRANSACTION;
-            if (TestTransactions.isActive()) {
+            if (TestTransactions.isActive() || isInCallbackAfterCommit()) {
                 problems.warn(problem, options.name(), remedyInsideLocal(isIntended));
             } else {
                 problems.report(problem, options.name(), remedyInsideLocal(isIntended));
@@ -165,6 +167,12 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             throw new CannotCreateTransactionException(
                     "Distributed transaction '%s' did not begin: %s".formatted(options.name(), e.getMessage()), e);
         }
+    }
+
+    /** A rejection there would follow the commit, and lose the work of the callback. Spring offers no other way to recognize it. */
+    private static boolean isInCallbackAfterCommit() {
+        return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame ->
+                frame.getClassName().equals(TransactionSynchronizationUtils.class.getName()) && frame.getMethodName().startsWith("invokeAfter")));
     }
 
     private String remedyInsideLocal(boolean isIntended) {

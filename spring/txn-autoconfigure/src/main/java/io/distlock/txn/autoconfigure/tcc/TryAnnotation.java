@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import org.springframework.core.ResolvableType;
+import java.util.Collections;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.AnnotatedClasses;
 import io.distlock.spring.proxy.Findings;
@@ -75,7 +77,10 @@ final class TryAnnotation implements ProxiedAnnotation {
             return false;
         }
         List<Class<?>> fieldTypes = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, field -> fieldTypes.add(field.getType()));
+        ReflectionUtils.doWithFields(type, field -> {
+            fieldTypes.add(field.getType());
+            Collections.addAll(fieldTypes, ResolvableType.forField(field, type).resolveGenerics(Object.class));
+        });
         return fieldTypes.stream()
                         .anyMatch(field ->
                                 field != type && declared.getDeclaringClass().isAssignableFrom(field))

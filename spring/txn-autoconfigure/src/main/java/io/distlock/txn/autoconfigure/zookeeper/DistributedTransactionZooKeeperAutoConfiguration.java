@@ -51,6 +51,6 @@ public final class DistributedTransactionZooKeeperAutoConfiguration {
                 details,
                 new BeanChoice<>(
                         CuratorFramework.class, "distlock.txn.log.zookeeper.client", properties.client(), beans),
-                ApplicationProblems.of(beans));
+                beans);
     }
 }

@@ -1,5 +1,8 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
+import org.springframework.beans.factory.ListableBeanFactory;
+import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
@@ -23,17 +26,19 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
     private final ZooKeeperLogProperties properties;
     private final ZooKeeperLogConnectionDetails details;
     private final BeanChoice<CuratorFramework> clients;
+    private final ListableBeanFactory beans;
     private final Problems problems;
 
     ZooKeeperDecisionLogFactory(
             ZooKeeperLogProperties properties,
             ZooKeeperLogConnectionDetails details,
             BeanChoice<CuratorFramework> clients,
-            Problems problems) {
+            ListableBeanFactory beans) {
         this.properties = properties;
         this.details = details;
         this.clients = clients;
-        this.problems = problems;
+        this.beans = beans;
+this.problems = ApplicationProblems.of(beans);
     }
 
     @Override
@@ -59,6 +64,8 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         if (clients.chosen().isEmpty()) {
             requireServers();
             CuratorJars.require();
+        } else if (!properties.servers().isEmpty() && !PropertyEntry.isReferencedIn(beans, "distlock.txn.log.zookeeper.connect-string")) {
+            problems.reportAtStartup(DatabaseProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
         }
     }
 
@@ -67,9 +74,6 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         validate();
         Optional<String> bean = clients.chosen();
         if (bean.isPresent()) {
-            if (!properties.servers().isEmpty()) {
-                problems.reportAtStartup(DatabaseProblem.UNUSED_CONNECT_STRING, bean.get());
-            }
             ZooKeeperDecisionLog log = ZooKeeperDecisionLog.create(clients.get(bean.get()), options(process), timer);
             return new Created(log, log::close, "CuratorFramework '%s'".formatted(bean.get()));
         }

@@ -89,7 +89,6 @@ class IdempotentStartupTests {
     void selfInvocationFailsStartup() {
         runner.withBean(SelfInvocation.class).run(context -> assertThat(context)
                 .getFailure()
-                .rootCause()
                 .message()
                 .containsPattern("@Idempotent on .*SelfInvocation"));
     }
@@ -98,7 +97,6 @@ class IdempotentStartupTests {
     void selfInvocationFromAnotherIdempotentMethodFailsStartup() {
         runner.withBean(Batch.class).run(context -> assertThat(context)
                 .getFailure()
-                .rootCause()
                 .message()
                 .containsPattern("@Idempotent on .*Batch.run"));
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.mockito.Mockito.mock;
@@ -182,9 +183,10 @@ class IneffectiveAnnotationTests {
     }
 
     @Test
-    void controllerThatDelegatesToAParticipantPasses() {
+    void mocksAndDelegatesOfAParticipantPass() {
         runner.withConfiguration(tcc)
-                .withUserConfiguration(ReservingStock.class, StockController.class)
+                .withUserConfiguration(ReservingStock.class, StockController.class, StockRouter.class)
+.withBean("mock", Reservations.class, () -> mock(Reservations.class))
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings()).isEmpty();
@@ -458,6 +460,16 @@ class IneffectiveAnnotationTests {
         @Override
         public void reserve(int pieces) {
             stock.reserve(pieces);
+        }
+    }
+
+    static class StockRouter implements Reservations {
+        @Autowired
+        Map<String, ReservingStock> stocks;
+
+        @Override
+        public void reserve(int pieces) {
+            stocks.values().forEach(stock -> stock.reserve(pieces));
         }
     }
 

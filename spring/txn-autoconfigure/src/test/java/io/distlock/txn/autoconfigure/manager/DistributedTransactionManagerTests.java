@@ -1,5 +1,11 @@
 package io.distlock.txn.autoconfigure.manager;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.function.IntConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -120,6 +126,34 @@ class DistributedTransactionManagerTests {
                     suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
                     suspending.executeWithoutResult(status -> writer.run());
                 }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ServiceDatabase.SERVICE})
+    void callbacksAfterALocalCommitCanBeginATransaction(String services) {
+        database.jdbc().execute("CREATE TABLE shipment (id INT)");
+        database.instance().withPropertyValues("distlock.txn.services=" + services).run(context -> {
+            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            IntConsumer ship = id -> distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () ->
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(status ->
+                            new JdbcTemplate(context.getBean(DataSource.class)).update("INSERT INTO shipment VALUES (?)", id)));
+
+            own.executeWithoutResult(order -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    ship.accept(1);
+                }
+
+                @Override
+                public void afterCompletion(int status) {
+                    ship.accept(2);
+                    own.executeWithoutResult(listener -> ship.accept(3));
+                }
+            }));
+        });
+
+        assertThat(database.jdbc().queryForList("SELECT id FROM shipment", Integer.class)).containsExactlyInAnyOrder(1, 2, 3);
     }
 
     private static void distributed(ApplicationContext context, int propagation, Runnable work) {

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.tcc;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -61,23 +62,23 @@ class TccStartTests {
     /** The tests have it switched off. */
     @BeforeEach
     void listen() {
-        logger().setLevel(Level.WARN);
+        loggers().forEach(logger -> logger.setLevel(Level.WARN));
         log.start();
-        logger().addAppender(log);
+        loggers().forEach(logger -> logger.addAppender(log));
     }
 
     @AfterEach
     void leave() {
-        logger().detachAppender(log);
-        logger().setLevel(null);
+        loggers().forEach(logger -> logger.detachAppender(log));
+        loggers().forEach(logger -> logger.setLevel(null));
     }
 
     private List<String> warnings() {
         return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("io.distlock");
+    private static Stream<Logger> loggers() {
+        return Stream.of("io.distlock.txn.autoconfigure", "io.distlock.problems").map(name -> (Logger) LoggerFactory.getLogger(name));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.AdditionalAnswers.delegatesTo;
@@ -203,6 +204,22 @@ class JtaCompatibilityTests {
                     assertThat(output)
                             .doesNotContain(JtaProblem.MANAGER_REPLACED.tag(), JtaProblem.LOCAL_MANAGER.tag());
                 });
+    }
+
+    @Test
+    void transactionalMethodCanCallItsOwnDistributedOneOnlyWithJta() {
+        runner.withBean(CallsItself.class).run(context -> assertThat(context).hasNotFailed());
+        runner.withBean(CallsItself.class).withPropertyValues("distlock.txn.xa.enabled=false").run(context -> assertThat(context).getFailure().hasStackTraceContaining(AnnotationProblem.SELF_INVOCATION.tag()));
+    }
+
+    static class CallsItself {
+        @Transactional
+        public void outer() {
+            inner();
+        }
+
+        @DistributedTransaction
+        public void inner() {}
     }
 
     @Test
