@@ -73,6 +73,8 @@ class TraceTests {
                 "shop",
                 ShopService.class,
                 "distlock.txn.http.targets.stock.connect-timeout=2m",
+                "distlock.txn.http.targets.stock.probe=false",
+                "distlock.txn.http.targets.reactive-stock.probe=false",
                 "distlock.txn.http.targets.reactive-stock.connect-timeout=2m",
                 "distlock.txn.http.targets.stock.url=" + url(stock),
                 "distlock.txn.http.targets.reactive-stock.url=" + url(reactiveStock));
