@@ -1,5 +1,6 @@
 package io.distlock.diagnostics;
 
+import java.util.Locale;
 import java.util.Arrays;
 
 /**
@@ -14,14 +15,13 @@ public record Definition(String id, DefaultAction defaultAction, String text, St
 
     private static final String PLACEHOLDER = "%s";
 
-    public Definition {
-        if (!id.matches("[a-z]+\\.[a-z0-9-]+")) {
-            throw new IllegalArgumentException("Not the ID of a problem: " + id);
-        }
-    }
-
     public Definition(String id, DefaultAction defaultAction, String text, String remedy) {
         this(id, defaultAction, text, remedy, text);
+    }
+
+    /** Derives the ID from a constant, as {@code lock.identity-key} from {@code IDENTITY_KEY}. Renaming the constant therefore breaks users' lists. */
+    public static String id(String feature, String constant) {
+        return feature + "." + constant.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public String feature() {

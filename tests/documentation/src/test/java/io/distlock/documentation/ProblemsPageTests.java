@@ -61,10 +61,8 @@ class ProblemsPageTests {
     }
 
     @Test
-    void idsFollowTheirConstantsAndAreUnique() {
+    void idsAreUnique() {
         assertThat(PROBLEMS).extracting(Problem::id).doesNotHaveDuplicates();
-        assertThat(PROBLEMS).allSatisfy(problem -> assertThat(problem.id())
-                .endsWith("." + problem.toString().toLowerCase(Locale.ROOT).replace('_', '-')));
     }
 
     @Test

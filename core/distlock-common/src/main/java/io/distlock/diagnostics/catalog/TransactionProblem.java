@@ -18,9 +18,7 @@ public enum TransactionProblem implements Problem {
      * <p>The check reads the application's packages and the classes of its beans. It misses other classes, such as a static helper of a common
      * module, and native images.
      */
-    OTHER_LOCK_LIBRARY(
-            "txn.other-lock-library",
-            WARN,
+    OTHER_LOCK_LIBRARY(WARN,
             "This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released before"
                     + " the changes commit, so its next holder can read old rows and overwrite an update.",
             "Where it protects database changes, use @DistributedLock, which is held until the outcome."),
@@ -29,9 +27,7 @@ public enum TransactionProblem implements Problem {
      * The application has {@code @DistributedTransaction} methods, but no services, JTA, participants or messages. If they call other
      * services, those calls stay after a rollback.
      */
-    NOTHING_TO_COORDINATE(
-            "txn.nothing-to-coordinate",
-            WARN,
+    NOTHING_TO_COORDINATE(WARN,
             "The application has @DistributedTransaction methods, but nothing to coordinate besides one local database. A rollback does"
                     + " not undo calls to other services.",
             "If it calls any, set distlock.txn.services and distlock.txn.secret, and check their indentation and profile. Otherwise,"
@@ -41,9 +37,7 @@ public enum TransactionProblem implements Problem {
      * {@code txn.services} is set outside {@code distlock} or too deep inside it, or {@code services} outside {@code txn}, usually by wrong
      * indentation. It has no effect, so calls to other services stay after a rollback.
      */
-    MISPLACED_SERVICES(
-            "txn.misplaced-services",
-            REJECTED,
+    MISPLACED_SERVICES(REJECTED,
             "%s is set, but distlock.txn.services is not, so a rollback does not undo calls to other services.",
             "Move the section 'txn' directly below 'distlock', and 'services' below 'txn'."),
 
@@ -51,9 +45,7 @@ public enum TransactionProblem implements Problem {
      * As {@code txn.misplaced-services}, but the list may have another purpose. It is an environment variable or a system property, is
      * under another prefix than Spring Boot's without a {@code secret} next to it, a placeholder reads it, or {@code distlock.txn.http.enabled} is set.
      */
-    UNUSED_SERVICES(
-            "txn.unused-services",
-            WARN,
+    UNUSED_SERVICES(WARN,
             "%s is set, but distlock.txn.services is not, so distlock does not use that list.",
             "If those services take part in transactions, list them in distlock.txn.services."),
 
@@ -62,9 +54,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Remove the property, except in tests that need no transactions.
      */
-    DISABLED(
-            "txn.disabled",
-            WARN,
+    DISABLED(WARN,
             "distlock.txn.enabled is false: methods with @DistributedTransaction run without their transactions",
             ""),
 
@@ -73,9 +63,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Use a JDBC, ZooKeeper or Paxos log outside tests.
      */
-    MEMORY_LOG(
-            "txn.memory-log",
-            NEVER_REJECTED,
+    MEMORY_LOG(NEVER_REJECTED,
             "Decisions of distributed transactions are kept in memory: a crash leaves prepared branches in doubt",
             ""),
 
@@ -85,16 +73,12 @@ public enum TransactionProblem implements Problem {
      * <p>If the test's {@code application.yml} hides the main one, repeat {@code distlock.txn.services} there too. To accept the warning, add
      * its ID to {@code distlock.diagnostics.ignore}.
      */
-    TEST_DEFAULTS(
-            "txn.test-defaults",
-            NEVER_REJECTED,
+    TEST_DEFAULTS(NEVER_REJECTED,
             "In this test, transactions are neither propagated to other services nor accepted from them.",
             "Set distlock.txn.secret to test with real services."),
 
     /** The {@code businessKey} expression fails for the arguments of a call. The transaction runs, but cannot be found by its key. */
-    BUSINESS_KEY_FAILED(
-            "txn.business-key-failed",
-            WARN,
+    BUSINESS_KEY_FAILED(WARN,
             "%s runs without a business key: %s.",
             "Use ?. in businessKey for values that can be null"),
 
@@ -104,9 +88,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>SQL outside a Spring transaction, a Spring transaction that was open before {@code bind}, and locks are not detected.
      */
-    MANUAL_BINDING(
-            "txn.manual-binding",
-            NEVER_REJECTED,
+    MANUAL_BINDING(NEVER_REJECTED,
             "Transaction '%s' does not join transaction '%s', which was bound with TransactionCoordinator.bind. Its writes stay if that"
                     + " transaction rolls back.",
             "Replace begin and bind with TransactionCoordinator.run. If a participant stores its own state in this transaction, use the"
@@ -116,9 +98,7 @@ public enum TransactionProblem implements Problem {
      * A transaction from {@code TransactionCoordinator.begin} is still open at its deadline. It can only roll back, but its tries and
      * prepared branches can keep their reservations and locks until the application ends it.
      */
-    NOT_ENDED(
-            "txn.not-ended",
-            NEVER_REJECTED,
+    NOT_ENDED(NEVER_REJECTED,
             "Transaction '%s' (%s) from TransactionCoordinator.begin is still open after its deadline, and its branches keep their"
                     + " reservations and locks.",
             "Call commit() or rollback() on every path, or use TransactionCoordinator.run. If the work is only slow, raise the timeout of"
@@ -131,9 +111,7 @@ public enum TransactionProblem implements Problem {
      * <p>If the initiator rejects this problem, the transaction rolls back, and the caller still gets the method's exception. The rules of
      * {@code @Transactional} do not exempt a method.
      */
-    COMMITTED_DESPITE_EXCEPTION(
-            "txn.committed-despite-exception",
-            WARN,
+    COMMITTED_DESPITE_EXCEPTION(WARN,
             "%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default.",
             "Set rollbackFor = Exception.class, or noRollbackFor if this is intended",
             "%s threw the checked exception %s, and its @DistributedTransaction has no rollback rules, so it rolls back instead of committing."),
@@ -146,9 +124,7 @@ public enum TransactionProblem implements Problem {
      * A fallback on a handler without {@code @DistributedTransaction} is not detected. The fallback's own writes count too, and so does
      * every writable {@code @Transactional} method in the local mode.
      */
-    HIDDEN_EXCEPTION(
-            "txn.hidden-exception",
-            WARN,
+    HIDDEN_EXCEPTION(WARN,
             "%s threw %s, but a fallback or other advice on that method returned a result instead. The exception therefore does not roll back"
                     + " the writes of its distributed transaction.",
             "Move the fallback to a method of another bean that calls this one. If the writes should commit, list the exception in"
@@ -164,9 +140,7 @@ public enum TransactionProblem implements Problem {
      * counts as a write. Three losses go undetected: an after-commit callback, a JPA change outside {@code @Transactional}, and, in the local
      * mode, a fallback's SQL outside {@code @Transactional}. A certain loss is rejected as {@code txn.lost-write}.
      */
-    WRITE_AFTER_ROLLBACK(
-            "txn.write-after-rollback",
-            WARN,
+    WRITE_AFTER_ROLLBACK(WARN,
             "%s returned a result, but the writes of a retry, fallback or other advice on it are lost: its distributed transaction was already"
                     + " marked for rollback.",
             "Move that advice to a method of another bean that calls this one."
@@ -180,9 +154,7 @@ public enum TransactionProblem implements Problem {
      * writes are not certain, as with a stored routine or in the local mode, only warns. The audit row of an aspect counts like that of a fallback;
      * write it with {@code REQUIRES_NEW}.
      */
-    LOST_WRITE(
-            "txn.lost-write",
-            REJECTED,
+    LOST_WRITE(REJECTED,
             "The writes of a %s on %s are lost. Its distributed transaction cannot commit, because %s.",
             "Move that advice to a method of another bean that calls this one, or let a fallback write with REQUIRES_NEW."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -193,9 +165,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Ignore this problem if the retry skips what it has saved. In the local mode, every writable {@code @Transactional} method counts as a write.
      */
-    FAILED_ATTEMPT_COMMITS(
-            "txn.failed-attempt-commits",
-            WARN,
+    FAILED_ATTEMPT_COMMITS(WARN,
             "%s threw %s and was retried in the same distributed transaction. The work of the failed attempt commits too, so it can be stored twice.",
             "Let that exception roll back, and add @Transactional with joined connections, or move the retry to a caller in another bean."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -208,9 +178,7 @@ public enum TransactionProblem implements Problem {
      * An annotation with a {@code predicate} is not checked, and neither is a retry on a caller. Spring also matches causes, so
      * including {@code SQLException} or {@code IOException} can retry an unknown outcome without this warning.
      */
-    RETRY_IN_DOUBT(
-            "txn.retry-in-doubt",
-            WARN,
+    RETRY_IN_DOUBT(WARN,
             "@Retryable on %s also retries a transaction whose outcome is unknown, so its work can commit twice.",
             "List %s in excludes, or make the method @Idempotent."),
 
@@ -221,17 +189,13 @@ public enum TransactionProblem implements Problem {
      * <p>A retry that skips only some statements, messages or calls to one service is not detected. After open-in-view has loaded entities, this
      * problem is never rejected, and an update that matched no row also causes it.
      */
-    RETRY_SKIPS_WORK(
-            "txn.retry-skips-work",
-            WARN,
+    RETRY_SKIPS_WORK(WARN,
             "A retry of %s has not repeated work that was rolled back with an earlier attempt: %s.",
             "Let each attempt do all the work, and reload every entity that it changes, because a rollback detaches them."
                     + " Ignore this problem if the retry no longer needs that work."),
 
     /** An annotated method returns a future that is not complete. Its transaction rolls back, but the work on other threads is not undone. */
-    INCOMPLETE_FUTURE(
-            "txn.incomplete-future",
-            ALWAYS_REJECTED,
+    INCOMPLETE_FUTURE(ALWAYS_REJECTED,
             "%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not undone.",
             "Do the work in the method, and return CompletableFuture.completedFuture(result)"),
 
@@ -239,9 +203,7 @@ public enum TransactionProblem implements Problem {
      * Code catches the core's {@code TransactionInDoubtException} around a direct call of an annotated method, which throws Spring's. The
      * catch block never runs. Indirect calls, exception handlers and retry settings are not checked.
      */
-    WRONG_IN_DOUBT_EXCEPTION(
-            "txn.wrong-in-doubt-exception",
-            REJECTED,
+    WRONG_IN_DOUBT_EXCEPTION(REJECTED,
             "%s.%s catches %s, but @DistributedTransaction methods throw %s.",
             "Change the import, or use InDoubtFailure.find(exception), which recognizes both."),
 
@@ -254,9 +216,7 @@ public enum TransactionProblem implements Problem {
      * callback after a commit, it only warns. So it does in a {@code @Transactional} test: set {@code distlock.txn.services} if the application does, or use
      * {@code @AutoConfigureTestTransactions}.
      */
-    INSIDE_LOCAL_TRANSACTION(
-            "txn.inside-local-transaction",
-            REJECTED,
+    INSIDE_LOCAL_TRANSACTION(REJECTED,
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
@@ -267,17 +227,13 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Put {@code @DistributedTransaction} on the outer method. If they are meant to be independent, as in Spring Batch, ignore this problem.
      */
-    NEW_INSIDE_LOCAL_TRANSACTION(
-            "txn.new-inside-local-transaction",
-            WARN,
+    NEW_INSIDE_LOCAL_TRANSACTION(WARN,
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
 
     /** A method names another decision log than the transaction that it would join. It cannot join. */
-    OTHER_DECISION_LOG(
-            "txn.other-decision-log",
-            ALWAYS_REJECTED,
+    OTHER_DECISION_LOG(ALWAYS_REJECTED,
             "'%s' asks for decision log '%s', but would join transaction '%s' (%s), whose log is '%s';",
             "give both the same log, or use REQUIRES_NEW"),
 
@@ -286,9 +242,7 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Use {@code REQUIRED}, or {@code REQUIRES_NEW} if the work may commit independently.
      */
-    NESTED(
-            "txn.nested",
-            ALWAYS_REJECTED,
+    NESTED(ALWAYS_REJECTED,
             "A distributed transaction cannot be nested: a prepared branch cannot be undone in part",
             ""),
 
@@ -296,9 +250,7 @@ public enum TransactionProblem implements Problem {
      * A transaction callback uses a {@code ThreadLocal}. It runs after the outcome, possibly on another thread, so it can miss the value or
      * leave it behind.
      */
-    CALLBACK_THREAD_LOCAL(
-            "txn.callback-thread-local",
-            WARN,
+    CALLBACK_THREAD_LOCAL(WARN,
             "The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly"
                     + " on another thread. It can miss that value, or leave it on the first thread.",
             "Pass the value in the callback or its event, and clean up the thread in beforeCompletion."),
@@ -309,18 +261,14 @@ public enum TransactionProblem implements Problem {
      * <p>On MySQL and MariaDB, a statement also locks the rows and gaps that it scans, so calls for different rows can block each other. Add
      * an index, or use {@code READ COMMITTED}.
      */
-    LOCK_WAIT_TIMEOUT(
-            "txn.lock-wait-timeout",
-            NEVER_REJECTED,
+    LOCK_WAIT_TIMEOUT(NEVER_REJECTED,
             "Transaction %s timed out waiting for a row lock; its limit is %s ms.",
             "If the row is in high demand, shorten the transactions or raise distlock.txn.lock-wait in the service that owns the row. If"
                     + " transactions wait for each other, make them call services and update rows in the same order. A longer limit does not help if"
                     + " the holder is a branch in doubt, which the endpoint 'transactions' lists, or waits for a connection of an exhausted pool.%s"),
 
     /** A transaction uses its connection after its timeout. It has rolled back, so that its locks are released. */
-    CONNECTION_CUT_OFF(
-            "txn.connection-cut-off",
-            ALWAYS_REJECTED,
+    CONNECTION_CUT_OFF(ALWAYS_REJECTED,
             "Connection of %s was cut off: %s.",
             "Set the timeout of its annotation, or distlock.txn.timeout"),
 
@@ -328,9 +276,7 @@ public enum TransactionProblem implements Problem {
      * The application sends {@code COMMIT} or {@code ROLLBACK} to PostgreSQL inside a distributed transaction. What it has committed remains,
      * and the rest rolls back.
      */
-    ENDED_BY_APPLICATION(
-            "txn.ended-by-application",
-            ALWAYS_REJECTED,
+    ENDED_BY_APPLICATION(ALWAYS_REJECTED,
             "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed that"
                     + " way remain, and the rest rolls back.",
             "Let the distributed transaction complete it"),
@@ -340,16 +286,12 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Let the exception propagate, or run that statement under a savepoint.
      */
-    IGNORED_SQL_ERROR(
-            "txn.ignored-sql-error",
-            ALWAYS_REJECTED,
+    IGNORED_SQL_ERROR(ALWAYS_REJECTED,
             "The database aborted the transaction after an error that the application ignored",
             ""),
 
     /** A transaction has reached the limit of branches. The next participant or call is rejected. */
-    TOO_MANY_BRANCHES(
-            "txn.too-many-branches",
-            ALWAYS_REJECTED,
+    TOO_MANY_BRANCHES(ALWAYS_REJECTED,
             "%s has %s branches already, which is the limit.",
             "Each @Try call is a branch, and so is each remote call that wrote, failed or is in progress: pass a list to one call instead"
                     + " of calling once per item"),
@@ -358,21 +300,19 @@ public enum TransactionProblem implements Problem {
      * An {@code EntityManager} is used in a distributed transaction, but in no local one. Its changes would be lost, so the transaction rolls
      * back.
      */
-    ENTITY_MANAGER_OUTSIDE_TRANSACTION(
-            "txn.entity-manager-outside-transaction",
-            ALWAYS_REJECTED,
+    ENTITY_MANAGER_OUTSIDE_TRANSACTION(ALWAYS_REJECTED,
             "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;",
             "move it into a method with @Transactional, also where it only reads");
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of strings and an enum
     private final Definition definition;
 
-    TransactionProblem(String id, DefaultAction action, String text, String remedy) {
-        this(id, action, text, remedy, text);
+    TransactionProblem(DefaultAction action, String text, String remedy) {
+        this(action, text, remedy, text);
     }
 
-    TransactionProblem(String id, DefaultAction action, String text, String remedy, String rejectedText) {
-        this.definition = new Definition(id, action, text, remedy, rejectedText);
+    TransactionProblem(DefaultAction action, String text, String remedy, String rejectedText) {
+        this.definition = new Definition(Definition.id("txn", name()), action, text, remedy, rejectedText);
     }
 
     @Override
