@@ -138,29 +138,25 @@ class IdempotentCallsIT {
 
     /** Under JTA, REQUIRES_NEW begins another distributed transaction, which the remote work joins. */
     @Test
-    void independentRecordOfRemoteWorkIsReported(CapturedOutput output) throws Exception {
-        String warning = IdempotencyProblem.SEPARATE_TRANSACTION.tag();
+    void independentRecordOfRemoteWorkIsRejected() throws Exception {
         Service initiator = SERVICES.get("stock").getBean(Service.class);
-        initiator.setWork(() -> "local");
-        Cluster.inTransaction(SERVICES.get("stock"), () -> initiator.placeIndependently(key + 1));
-        assertThat(output).doesNotContain(warning);
         initiator.setWork(() -> call("stock", "account", "entries", key));
 
-        Cluster.inTransaction(SERVICES.get("stock"), () -> initiator.placeIndependently(key));
+        assertThatThrownBy(() -> Cluster.inTransaction(SERVICES.get("stock"), () -> initiator.placeIndependently(key)))
+                .hasMessageContainingAll(IdempotencyProblem.SEPARATE_TRANSACTION.tag(), "Service.placeIndependently'");
 
-        assertThat(output).contains(warning, "Service.placeIndependently'");
+        assertThat(rows("account", "entry", key)).isZero();
+        initiator.setWork(() -> "local");
+        Cluster.inTransaction(SERVICES.get("stock"), () -> assertThat(initiator.placeIndependently(key)).isEqualTo("local"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stock", "account"})
-    void recordInsideATryIsReported(String name, CapturedOutput output) throws Exception {
-        int before = output.length();
+    void recordInsideATryIsRejected(String name) {
+        assertThatThrownBy(() -> Cluster.inTransaction(SERVICES.get(name), () -> SERVICES.get(name).getBean(Steps.class).enter(key)))
+                .hasMessageContainingAll(IdempotencyProblem.IN_TRY.tag(), "Service.enter'");
 
-        Cluster.inTransaction(
-                SERVICES.get(name),
-                () -> SERVICES.get(name).getBean(Steps.class).enter(key));
-
-        assertThat(output.toString().substring(before)).contains(IdempotencyProblem.IN_TRY.tag(), "Service.enter'");
+        assertThat(rows(name, "entry", key)).isZero();
     }
 
     private static String call(String from, String to, String handler, String id) {
