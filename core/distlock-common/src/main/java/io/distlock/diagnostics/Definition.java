@@ -1,7 +1,7 @@
 package io.distlock.diagnostics;
 
-import java.util.Locale;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * The entry of a problem in its catalog.

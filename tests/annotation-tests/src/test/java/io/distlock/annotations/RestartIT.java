@@ -72,8 +72,8 @@ class RestartIT {
             RetriedOrders.class, RetriedOrders.Recovering.class, RetriedOrders.BetweenAttempts.class, Faults.class);
 
     private final Servers servers = new Servers("shop", "lenient", "stopped");
-    private final Service shop = servers.start(
-            "shop", Mode.JOINED, BEANS, "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
+    private final Service shop =
+            servers.start("shop", Mode.JOINED, BEANS, "distlock.txn.completion-timeout=" + TestTimeout.LIMIT);
     private final Service lenient = servers.start(
             "lenient",
             Mode.JOINED,

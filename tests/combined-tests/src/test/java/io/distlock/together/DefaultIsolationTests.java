@@ -33,14 +33,16 @@ class DefaultIsolationTests {
 
     @Test
     void callCanBeRejectedAndBothRemediesPass() {
-        YamlApplication.with("diagnostics.reject: lock.inside-snapshot").withBean(Stock.class).run(context -> {
-            Stock stock = context.getBean(Stock.class);
+        YamlApplication.with("diagnostics.reject: lock.inside-snapshot")
+                .withBean(Stock.class)
+                .run(context -> {
+                    Stock stock = context.getBean(Stock.class);
 
-            assertThatThrownBy(() -> sellInTransaction(stock)).hasMessageContaining("REPEATABLE READ");
-            stock.locked(() -> sellInTransaction(stock));
-            transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
-            sellInTransaction(stock);
-        });
+                    assertThatThrownBy(() -> sellInTransaction(stock)).hasMessageContaining("REPEATABLE READ");
+                    stock.locked(() -> sellInTransaction(stock));
+                    transaction.setIsolationLevel(TransactionDefinition.ISOLATION_READ_COMMITTED);
+                    sellInTransaction(stock);
+                });
     }
 
     @Test

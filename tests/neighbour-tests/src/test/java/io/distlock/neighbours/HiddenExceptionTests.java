@@ -1,6 +1,5 @@
 package io.distlock.neighbours;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,7 +268,12 @@ class HiddenExceptionTests {
     }
 
     private static ConfigurableApplicationContext runAsService(String... properties) {
-        return run(Stream.concat(Stream.of(properties), Stream.of("distlock.txn.services=shop", "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more")).toArray(String[]::new));
+        return run(Stream.concat(
+                        Stream.of(properties),
+                        Stream.of(
+                                "distlock.txn.services=shop",
+                                "distlock.txn.secret=a-secret-for-tests-of-32-bytes-or-more"))
+                .toArray(String[]::new));
     }
 
     private static ConfigurableApplicationContext run(String... properties) {

@@ -80,10 +80,11 @@ class RoutedDecisionLogTests {
 
     @Test
     void routerCanBeRejected() {
-        runner.withPropertyValues("distlock.diagnostics.reject=database.variable-log").run(context -> assertThat(context)
-                .getFailure()
-                .hasStackTraceContaining(DatabaseProblem.VARIABLE_LOG.tag())
-                .hasStackTraceContaining("routes between several data sources"));
+        runner.withPropertyValues("distlock.diagnostics.reject=database.variable-log")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(DatabaseProblem.VARIABLE_LOG.tag())
+                        .hasStackTraceContaining("routes between several data sources"));
     }
 
     @Test

@@ -10,7 +10,8 @@ import io.distlock.diagnostics.Problem;
 /** Annotations that have no effect, or another one than intended. */
 public enum AnnotationProblem implements Problem {
     /** A duration in an annotation is a number other than 0 without a unit. It counts as milliseconds. */
-    DURATION_WITHOUT_UNIT(REJECTED,
+    DURATION_WITHOUT_UNIT(
+            REJECTED,
             "%s: %s has no unit, so it counts as milliseconds.",
             "Write %sms if that is meant, or %ss for seconds."),
 
@@ -18,22 +19,20 @@ public enum AnnotationProblem implements Problem {
      * A method calls an annotated method of the same object. The call bypasses the proxy, so the annotation has no effect unless an outer
      * caller already holds the lock or transaction.
      */
-    SELF_INVOCATION(REJECTED,
+    SELF_INVOCATION(
+            REJECTED,
             "%s has no effect when it is called from %s, because self-invocation bypasses the proxy.",
             "Move the method to another bean, or call it through a @Lazy reference to this bean."),
 
     /** A method has two annotations of one type. Only one applies, and the attributes of the other are lost. */
-    ATTRIBUTES_IGNORED(REJECTED,
-            "%s %s with its %s.",
-            "Keep one annotation, and set all attributes there."),
+    ATTRIBUTES_IGNORED(REJECTED, "%s %s with its %s.", "Keep one annotation, and set all attributes there."),
 
     /** A composed annotation declares an attribute without {@code @AliasFor}. Its value is ignored. */
-    MISSING_ALIAS(REJECTED,
-            "%s ignores %s of @%s.",
-            "Declare the attribute with @AliasFor(annotation = %s.class)."),
+    MISSING_ALIAS(REJECTED, "%s ignores %s of @%s.", "Declare the attribute with @AliasFor(annotation = %s.class)."),
 
     /** A composed annotation is on a constructor. It has no effect. */
-    ON_CONSTRUCTOR(REJECTED,
+    ON_CONSTRUCTOR(
+            REJECTED,
             "%s has no effect, because a proxy cannot intercept a constructor.",
             "Move the work to an annotated method, and call it from an ApplicationRunner."),
 
@@ -43,9 +42,7 @@ public enum AnnotationProblem implements Problem {
      *
      * <p>Call the method through its bean instead, for example from an {@code ApplicationRunner}.
      */
-    ON_CALLBACK(REJECTED,
-            "%s has no effect when it is called as %s, which bypasses the proxy.",
-            "%s"),
+    ON_CALLBACK(REJECTED, "%s has no effect when it is called as %s, which bypasses the proxy.", "%s"),
 
     /**
      * An annotated method is a fallback, or is named {@code close} or {@code shutdown}, so that Spring infers that it destroys the bean. Such
@@ -53,12 +50,11 @@ public enum AnnotationProblem implements Problem {
      *
      * <p>Follow the remedy in the message, unless the annotation is meant only for other callers.
      */
-    ON_INFERRED_CALLBACK(WARN,
-            "%s has no effect when it is called as %s, which bypasses the proxy.",
-            "%s"),
+    ON_INFERRED_CALLBACK(WARN, "%s has no effect when it is called as %s, which bypasses the proxy.", "%s"),
 
     /** The annotated bean is itself advice or infrastructure, for which Spring creates no proxy. The annotation has no effect. */
-    NO_PROXY(REJECTED,
+    NO_PROXY(
+            REJECTED,
             "%s has no effect, because Spring creates no proxy for bean '%s'.",
             "Move the method to a bean that is neither advice nor infrastructure."),
 
@@ -66,13 +62,15 @@ public enum AnnotationProblem implements Problem {
      * A listener or scheduled method belongs to a bean in a circular reference. Spring registers the bean without its proxy, so those calls
      * ignore the annotation.
      */
-    CIRCULAR_LISTENER(REJECTED,
+    CIRCULAR_LISTENER(
+            REJECTED,
             "%s has no effect when it is called for @%s: bean '%s' is part of a circular reference, so Spring registered it without its"
                     + " proxy.",
             "Add @Lazy where the bean is injected, or remove the cycle."),
 
     /** A {@code @Confirm} or {@code @Cancel} method has the annotation, and its bean has a JDK proxy. Phase two bypasses that proxy. */
-    JDK_PROXY(REJECTED,
+    JDK_PROXY(
+            REJECTED,
             "%s has no effect when it is called to confirm or cancel a branch, which bypasses a JDK proxy.",
             "Set spring.aop.proxy-target-class to true."),
 
@@ -80,12 +78,14 @@ public enum AnnotationProblem implements Problem {
      * An annotated method is package-private and inherited from another package. The proxy cannot override it, so the annotation has no
      * effect.
      */
-    PACKAGE_PRIVATE(REJECTED,
+    PACKAGE_PRIVATE(
+            REJECTED,
             "%s has no effect, because the proxy of %s cannot override a package-private method of another package.",
             "Make the method public or protected."),
 
     /** An annotated object that is not a Mockito mock was added with {@code registerSingleton}. It has no proxy, so the annotation has no effect. */
-    REGISTERED_SINGLETON(REJECTED,
+    REGISTERED_SINGLETON(
+            REJECTED,
             "%s has no effect, because bean '%s' was registered as a finished object and has no proxy.",
             "Replace registerSingleton with registerBean or a @Bean method."),
 
@@ -95,12 +95,11 @@ public enum AnnotationProblem implements Problem {
      *
      * <p>Let the post-processor look the bean up through {@code ObjectProvider} or {@code @Lazy}, and make its {@code @Bean} method static.
      */
-    EARLY_BEAN(REJECTED,
-            "%s has no effect, because bean '%s' was created before its proxy could be made.",
-            "%s"),
+    EARLY_BEAN(REJECTED, "%s has no effect, because bean '%s' was created before its proxy could be made.", "%s"),
 
     /** A class has {@code @DistributedTransaction} and methods that other classes can call, but no public one. The annotation has no effect. */
-    NO_PUBLIC_METHOD(REJECTED,
+    NO_PUBLIC_METHOD(
+            REJECTED,
             "%s has no effect, because it applies only to public methods, and the class has none.",
             "Make the methods public, or annotate them."),
 
@@ -110,32 +109,38 @@ public enum AnnotationProblem implements Problem {
      * <p>A class that inherits the annotation from an interface passes if it has a field with that interface to delegate to, or is the fallback of
      * an OpenFeign client.
      */
-    TRY_WITHOUT_PARTICIPANT(REJECTED,
+    TRY_WITHOUT_PARTICIPANT(
+            REJECTED,
             "%s has no effect, because %s is not a participant.",
             "Add @TccParticipant directly to the class."),
 
     /** {@code @Try} is inherited from a generic method. The implementation runs as a plain method, and is neither confirmed nor cancelled. */
-    TRY_ON_GENERIC_METHOD(REJECTED,
+    TRY_ON_GENERIC_METHOD(
+            REJECTED,
             "%s has no effect, because it is inherited from a generic method.",
             "Repeat the annotation on the implementation."),
 
     /** One declaration has two lock annotations with different names. Only one lock is acquired. */
-    TWO_LOCKS(REJECTED,
+    TWO_LOCKS(
+            REJECTED,
             "%s %s.",
             "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager."),
 
     /** A method has a lock annotation, and overrides or composes another with a different name or key. Only one lock is acquired. */
-    OVERRIDDEN_LOCK(WARN,
+    OVERRIDDEN_LOCK(
+            WARN,
             "%s %s.",
             "A method has one annotation. Acquire the other lock in a method of another bean, or with LockManager."),
 
     /** A composed lock annotation is on a class without locked methods. No lock is acquired. */
-    LOCK_ON_CLASS(REJECTED,
+    LOCK_ON_CLASS(
+            REJECTED,
             "%s has no effect, because it applies only to methods.",
             "Move @%s to each method that needs the lock."),
 
     /** A composed lock annotation is on a class that also has locked methods. Its other methods run without a lock. */
-    LOCK_ON_CLASS_AND_METHOD(WARN,
+    LOCK_ON_CLASS_AND_METHOD(
+            WARN,
             "%s has no effect, because it applies only to methods.",
             "Move @%s to each method that needs the lock."),
 
@@ -146,9 +151,7 @@ public enum AnnotationProblem implements Problem {
      * <p>Annotate a blocking function that returns the finished result. A lock can cover a {@code Flow} if {@code kotlinx-coroutines-reactor}
      * is present.
      */
-    LAZY_RESULT(REJECTED,
-            "%s on %s does not cover work that runs after the method returns %s.",
-            "%s"),
+    LAZY_RESULT(REJECTED, "%s on %s does not cover work that runs after the method returns %s.", "%s"),
 
     /**
      * An expression reads a property that the declared type of a parameter lacks. It fails for every argument whose class lacks it too.

@@ -12,7 +12,8 @@ import io.distlock.diagnostics.Problem;
 /** Calls between services. */
 public enum CallProblem implements Problem {
     /** A participant is called at another address than its configured one. The call would not join, and would stay after a rollback. */
-    OTHER_ADDRESS(REJECTED,
+    OTHER_ADDRESS(
+            REJECTED,
             "Transaction '%s' calls service '%s' at an address that is not its configured one, so a rollback does not undo that call.",
             "Set distlock.txn.http.targets.%s.url to the address that the client uses. If that is intended, make the call in a method with"
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
@@ -21,7 +22,8 @@ public enum CallProblem implements Problem {
      * A transaction calls an unlisted service whose name resembles that of a participant which has never responded. The call would not join,
      * and would stay after a rollback.
      */
-    MISSPELLED_SERVICE(REJECTED,
+    MISSPELLED_SERVICE(
+            REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
             "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services or"
                     + " distlock.txn.http.targets. Otherwise, add '%s' there or to distlock.txn.independent-services."),
@@ -30,7 +32,8 @@ public enum CallProblem implements Problem {
      * A transaction calls a service by name that is neither a participant nor an independent service. The call would not join, and would stay
      * after a rollback.
      */
-    UNLISTED_SERVICE(REJECTED,
+    UNLISTED_SERVICE(
+            REJECTED,
             "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
             "Add it to distlock.txn.services (or distlock.txn.http.services), or set distlock.txn.http.targets.%s.url. If its work must not"
                     + " roll back, as in an ID, token or permission service, add it to distlock.txn.independent-services. To exempt one"
@@ -38,7 +41,8 @@ public enum CallProblem implements Problem {
                     + " listed under another name, set its dubbo.application.name to the listed name."),
 
     /** The interceptors of a {@code RestTemplate} were removed after startup. Its next call would not join, and would stay after a rollback. */
-    INTERCEPTOR_REMOVED(REJECTED,
+    INTERCEPTOR_REMOVED(
+            REJECTED,
             "Transaction '%s' calls service '%s' through a RestTemplate whose interceptors were removed, so a rollback does not undo that"
                     + " call.",
             "Do not call setInterceptors with an empty list after startup."),
@@ -47,13 +51,15 @@ public enum CallProblem implements Problem {
      * A bean injects the {@code FactoryBean} of an HTTP client instead of the client. Calls through the result of {@code getObject()} do not
      * join, and stay after a rollback.
      */
-    CLIENT_FACTORY(WARN,
+    CLIENT_FACTORY(
+            WARN,
             "FactoryBean '%s' is injected into %s. A client that they obtain with getObject() does not propagate transactions, unless it"
                     + " was built from a builder bean.",
             "If it calls a listed service, inject the client instead of its factory."),
 
     /** Sentinel guards Feign clients directly. A fallback hides a call that Sentinel blocks, so the transaction commits without it. */
-    SENTINEL_FALLBACK(WARN,
+    SENTINEL_FALLBACK(
+            WARN,
             "Sentinel blocks Feign calls before they join a transaction. If the client has a fallback, the transaction commits without"
                     + " the call.",
             "Name the services in @DistributedTransaction(writesTo = ...), and then add this problem to distlock.diagnostics.ignore. With"
@@ -61,20 +67,23 @@ public enum CallProblem implements Problem {
                     + " roll back, but its rules then need the client's contextId or name as their resource."),
 
     /** A new transaction begins on the thread of a circuit breaker, and calls a service. That call would stay after the caller's rollback. */
-    TRANSACTION_ON_BREAKER_THREAD(REJECTED,
+    TRANSACTION_ON_BREAKER_THREAD(
+            REJECTED,
             "Transaction '%s' calls service '%s' from a separate transaction that began on a circuit breaker's thread, so a rollback does"
                     + " not undo that call.",
             "Put only the remote call inside the circuit breaker, or set"
                     + " spring.cloud.circuitbreaker.resilience4j.disable-thread-pool=true."),
 
     /** A {@code WebClient} request is built inside an operator, on another thread. It does not join, and stays after a rollback. */
-    CHAINED_REQUEST(WARN,
+    CHAINED_REQUEST(
+            WARN,
             "Transaction '%s' calls service '%s' with a WebClient request that was built inside an operator, such as flatMap or"
                     + " onErrorResume, so a rollback does not undo that call.",
             "Build the request before the operator, or block() between the calls."),
 
     /** A transaction sends a request that may write to an address that belongs to no participant. It stays after a rollback. */
-    UNLISTED_ADDRESS(WARN,
+    UNLISTED_ADDRESS(
+            WARN,
             "Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that call.",
             "If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
                     + " distlock.txn.http.targets.<name>.url to this address. If its work must not roll back, as in an ID, token or permission"
@@ -82,17 +91,20 @@ public enum CallProblem implements Problem {
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED). Call a third party from a @Try method."),
 
     /** Settings below {@code distlock.txn.http} exist, but propagation is not enabled. Calls to other services stay after a rollback. */
-    NOT_ENABLED(WARN,
+    NOT_ENABLED(
+            WARN,
             "%s is set, but distlock.txn.http.enabled is not, so a rollback does not undo calls to other services.",
             "Set it to true, or to false if that is intended."),
 
     /** The application has {@code txn-autoconfigure} without the rest of the starter. Calls to other services stay after a rollback. */
-    MISSING_MODULE(WARN,
+    MISSING_MODULE(
+            WARN,
             "txn-remote is not on the class path, so a rollback does not undo calls to other services.",
             "Depend on txn-spring-boot-starter or txn-jdbc-spring-boot-starter, with their transitive dependencies."),
 
     /** An application with transactions uses Dubbo, but lacks {@code txn-dubbo} or {@code distlock.txn.services}. Its Dubbo calls stay after a rollback. */
-    DUBBO_WITHOUT_MODULE(WARN,
+    DUBBO_WITHOUT_MODULE(
+            WARN,
             "The Dubbo calls of this application do not join distributed transactions, so a rollback does not undo them.",
             "Add io.distlock:txn-dubbo and distlock.txn.services to the providers, and then to their consumers."),
 
@@ -100,7 +112,8 @@ public enum CallProblem implements Problem {
      * A service keeps its own decision log, but has no server through which other services can query it. After its crash, their branches can
      * stay prepared, even once it has restarted.
      */
-    UNREACHABLE_LOG(WARN,
+    UNREACHABLE_LOG(
+            WARN,
             "This instance has no HTTP or gRPC server, so the services that it calls cannot query its decision log. If it crashes during"
                     + " a transaction, their rows can stay locked, even after its restart.",
             "Run a web server (spring-boot-starter-web) that they can reach, or give all services one log with"
@@ -111,14 +124,16 @@ public enum CallProblem implements Problem {
      * A probe has found that a participant does not run distlock on every instance. Calls to it fail inside transactions, before they are
      * sent. A gateway that responds to all probes itself looks the same.
      */
-    SERVICE_WITHOUT_DISTLOCK(ALWAYS_REJECTED,
+    SERVICE_WITHOUT_DISTLOCK(
+            ALWAYS_REJECTED,
             "Service '%s' does not run distlock on every instance, so a rollback could not undo calls to it. %s",
             "Deploy it with the starter and distlock.txn.services; calls then resume automatically. If it has both, check"
                     + " distlock.txn.http.targets.%s.url, and let /txn/branches/** and Distlock-* headers pass any gateway. If a gateway"
                     + " must respond to the probes itself, set distlock.txn.http.targets.%s.probe=false."),
 
     /** A service with {@code require-transaction} is called without one, often from another thread. The call is not sent. */
-    TRANSACTION_REQUIRED(ALWAYS_REJECTED,
+    TRANSACTION_REQUIRED(
+            ALWAYS_REJECTED,
             "Service '%s' was called without a transaction, although distlock.txn.http.targets.%s.require-transaction is true.",
             "To pass one to another thread, use TransactionCoordinator.propagating(executor)"),
 
@@ -126,7 +141,8 @@ public enum CallProblem implements Problem {
      * A bean that builds HTTP clients is declared with a specific type, so distlock cannot wrap it. Its calls may follow redirects, and ignore
      * the settings of their target.
      */
-    BUILDER_TYPE(WARN,
+    BUILDER_TYPE(
+            WARN,
             "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
                     + " another address. They also ignore the settings of their target.",
             "Declare the bean's type as %s<?>."),
@@ -135,7 +151,8 @@ public enum CallProblem implements Problem {
      * A custom builder of HTTP clients may ignore the setting that disables redirects. A redirect forwards the signed context to another
      * address.
      */
-    REDIRECTS(WARN,
+    REDIRECTS(
+            WARN,
             "Calls in distributed transactions through clients from bean '%s' may follow redirects, which forwards their signed context to"
                     + " another address.",
             "Use %s.jdk(), or check that the builder applies the HttpClientSettings that it receives, and that no customizer enables"
@@ -145,7 +162,8 @@ public enum CallProblem implements Problem {
      * The application's HTTP client builder rejects the settings of a target. Its calls may follow redirects, and ignore the target's TLS
      * bundle and timeout.
      */
-    SETTINGS_REJECTED(WARN,
+    SETTINGS_REJECTED(
+            WARN,
             "The application's HTTP client builder rejects the settings for calls in distributed transactions (%s). These calls may follow"
                     + " redirects, and ignore the target's ssl-bundle and connect-timeout.",
             "Use one of Spring Boot's builders, such as jdk(), or disable redirects and set a read timeout in your own."),
@@ -154,13 +172,15 @@ public enum CallProblem implements Problem {
      * A service on another host is called without TLS. Calls can be read and modified in transit. It is rejected only for addresses that are
      * known at startup.
      */
-    PLAIN_TEXT(WARN,
+    PLAIN_TEXT(
+            WARN,
             "Transactions go to %s without TLS, so calls can be modified in transit.",
             "Enable TLS for their URLs, registered instances or gRPC channels, or set distlock.txn.http.encrypted-network=true if the"
                     + " network encrypts traffic"),
 
     /** A circuit breaker factory is final, or runs in a native image. Its threads and fallbacks bypass distributed transactions. */
-    BREAKER_FACTORY(WARN,
+    BREAKER_FACTORY(
+            WARN,
             "Circuit breaker factory '%s' cannot be proxied, so its threads and fallbacks bypass distributed transactions.",
             "Do not use its breakers for calls to participating services."),
 
@@ -168,13 +188,15 @@ public enum CallProblem implements Problem {
      * The server is Jetty with its default limit of threads. If all of them wait for the rows of a prepared branch, the command that releases
      * those rows cannot run.
      */
-    JETTY_THREADS(WARN,
+    JETTY_THREADS(
+            WARN,
             "Phase-two commands and log queries share Jetty's request threads, whose limit can also apply to virtual threads. If all of"
                     + " them wait for the rows of a prepared branch, the command that releases those rows cannot run.",
             "Set server.jetty.threads.max (200 by default) above the highest number of concurrent requests, or use Tomcat."),
 
     /** An SSL bundle of a gRPC channel was reloaded. The application's existing channels keep the former certificates. */
-    GRPC_CERTIFICATES(NEVER_REJECTED,
+    GRPC_CERTIFICATES(
+            NEVER_REJECTED,
             "SSL bundle '%s' was updated. Phase-two commands use it, but the application's existing gRPC channels to '%s' keep the former"
                     + " certificates.",
             "Create those channels again, or restart the application before the certificates expire."),
@@ -183,7 +205,8 @@ public enum CallProblem implements Problem {
      * A transaction calls one service several times, and a call lacks the header {@code Distlock-Writes}, so dependent calls cannot be
      * detected. The calls do not see each other's writes, and cannot change the same rows.
      */
-    UNDECLARED_WRITES(WARN,
+    UNDECLARED_WRITES(
+            WARN,
             "Transaction %s calls this service more than once. Each call is a separate XA branch in '%s': it does not see the writes of"
                     + " the others and cannot change the same rows.",
             "Combine calls that depend on each other, and let callers and proxies pass on the header Distlock-Writes."),
@@ -192,7 +215,8 @@ public enum CallProblem implements Problem {
      * Earlier calls of the same transaction hold all connections of a pool, because their database keeps a prepared branch on its connection.
      * A further call would wait for ever.
      */
-    POOL_HELD_BY_EARLIER_CALLS(ALWAYS_REJECTED,
+    POOL_HELD_BY_EARLIER_CALLS(
+            ALWAYS_REJECTED,
             "Earlier calls of transaction %s hold all %s connections of '%s', because this database keeps a prepared branch on its"
                     + " connection.",
             "Combine the calls, or raise spring.datasource.hikari.maximum-pool-size"),
@@ -201,12 +225,14 @@ public enum CallProblem implements Problem {
      * More transactions call this service than its pool can serve, and a call has waited for the pool's timeout or until its deadline. One or
      * two connections are reserved for further calls of transactions that already have a branch in the pool.
      */
-    POOL_EXHAUSTED(ALWAYS_REJECTED,
+    POOL_EXHAUSTED(
+            ALWAYS_REJECTED,
             "No connection of '%s' became available within %s ms: %s calls of other transactions are using the pool.",
             "Limit the concurrency of the initiator, shorten the work, or raise spring.datasource.hikari.maximum-pool-size"),
 
     /** A call needs a lock that an earlier call of its transaction may hold until the outcome. It would wait for ever. */
-    LOCK_HELD_BY_EARLIER_CALL(ALWAYS_REJECTED,
+    LOCK_HELD_BY_EARLIER_CALL(
+            ALWAYS_REJECTED,
             "Lock '%s' is busy and may be held by an earlier call of the same transaction, %s. A lock is not reentrant across calls,"
                     + " because they cannot see each other's writes.",
             "Combine them into one call"),
@@ -218,18 +244,21 @@ public enum CallProblem implements Problem {
      * <p>With XA, create the table {@code distlock_txn_branch}. Otherwise, call a TCC participant in the same request, or set
      * {@code distlock.txn.services}.
      */
-    UNRECORDED_OUTCOME(REJECTED,
+    UNRECORDED_OUTCOME(
+            REJECTED,
             "An after-commit callback (%s) of an incoming call gets STATUS_UNKNOWN, because nothing in this service records the outcome.",
             "%s",
             "An after-commit callback (%s) of an incoming call would get STATUS_UNKNOWN, because nothing in this service records the outcome."),
 
     /** The branches that would record the outcome of an incoming call have voted read-only. Its callbacks get {@code STATUS_UNKNOWN}. */
-    OUTCOME_OF_READ_ONLY_BRANCHES(NEVER_REJECTED,
+    OUTCOME_OF_READ_ONLY_BRANCHES(
+            NEVER_REJECTED,
             "The callbacks of %s get STATUS_UNKNOWN, because the branches that would record its outcome voted read-only.",
             "Call a @TccParticipant or send a message in the same request"),
 
     /** A participant of an incoming call does not implement {@code status}. The call's callbacks get {@code STATUS_UNKNOWN}. */
-    PARTICIPANT_WITHOUT_STATUS(NEVER_REJECTED,
+    PARTICIPANT_WITHOUT_STATUS(
+            NEVER_REJECTED,
             "The participant of %s does not report its outcome, which after-commit callbacks need.",
             "Implement status()"),
 
@@ -237,7 +266,8 @@ public enum CallProblem implements Problem {
      * Under JTA, {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} follows a write of an incoming call. It does not see that write, cannot change
      * the same rows, and stays after a rollback.
      */
-    SEPARATE_TRANSACTION(WARN,
+    SEPARATE_TRANSACTION(
+            WARN,
             "%s runs outside the transaction of an incoming call, whose earlier @Transactional methods have not committed yet. It does not"
                     + " see their writes, cannot change the same rows, and survives a rollback.",
             "Use propagation REQUIRED if it depends on that work."),
@@ -246,7 +276,8 @@ public enum CallProblem implements Problem {
      * An incoming call has transaction callbacks, and the application has a routing {@code DataSource}. They run without the route of the
      * method that registered them.
      */
-    ROUTE_OF_CALLBACK(WARN,
+    ROUTE_OF_CALLBACK(
+            WARN,
             "An incoming call has transaction callbacks, and the application has a routing DataSource. They run after the handler has"
                     + " returned or on another thread, without the route of the method that registered them.",
             "If a callback uses the database, pass the routing key in its event and select the route there."),
@@ -255,7 +286,8 @@ public enum CallProblem implements Problem {
      * Under JTA, an incoming call uses a routing {@code DataSource} outside {@code @Transactional}. Its statements share the first connection,
      * even if the route changes.
      */
-    ROUTE_WITHOUT_TRANSACTION(WARN,
+    ROUTE_WITHOUT_TRANSACTION(
+            WARN,
             "An incoming call used the routing DataSource %s outside any @Transactional method. Such statements share the first"
                     + " connection, even if the route changes.",
             "Put the work for each route in a @Transactional method."),
@@ -264,7 +296,8 @@ public enum CallProblem implements Problem {
      * Two calls of one transaction, or a call and its caller, use the same table. Each is a branch of its own, so the later one would miss
      * the writes of the earlier. It only warns if the initiator or this service accepts the problem.
      */
-    DEPENDENT(REJECTED,
+    DEPENDENT(
+            REJECTED,
             "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
                     + " do not depend on each other."),
@@ -273,7 +306,8 @@ public enum CallProblem implements Problem {
      * Independent work, or a statement that was prepared earlier, uses a table that another call of the transaction has written to, or that
      * call used the driver's own API. It can miss those writes.
      */
-    POSSIBLY_DEPENDENT(WARN,
+    POSSIBLY_DEPENDENT(
+            WARN,
             "%s uses database '%s', but cannot see what %s has %s there in the same distributed transaction. %s",
             "Combine the calls, use TCC, or declare @DistributedTransaction(independentCalls = true) where the transaction begins if they"
                     + " do not depend on each other."),
@@ -282,18 +316,21 @@ public enum CallProblem implements Problem {
      * A service that {@code writesTo} names has prepared no work when the transaction is about to commit. Its call was skipped, failed, wrote
      * nothing, or ran outside the transaction.
      */
-    MISSING_WRITE(REJECTED,
+    MISSING_WRITE(
+            REJECTED,
             "Transaction '%s' lacks a write that writesTo requires, in %s. A call that escaped the transaction may have committed by itself.",
             "Check for a fallback, a caught error, an early return, another thread, REQUIRES_NEW, a client that Spring did not build, and a pool that does not"
                     + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
 
     /** A method has {@code writesTo}, but transactions do not propagate to other services. It commits without the check. */
-    UNCHECKED_WRITES(WARN,
+    UNCHECKED_WRITES(
+            WARN,
             "writesTo on %s has no effect, because transactions do not propagate to other services.",
             "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
 
     /** A Dubbo provider throws after a call or statement that may have changed rows, and a filter maps the exception to a result. That write can commit. */
-    MAPPED_FAILURE(WARN,
+    MAPPED_FAILURE(
+            WARN,
             "'%s' threw an exception that a filter mapped to a result. Its statements without an update count, and the writes of the services that it had called, can still commit.",
             "Check the result and throw in the consumer. Rejecting this problem also rolls back if these changed no row."),
 
@@ -302,7 +339,8 @@ public enum CallProblem implements Problem {
      *
      * <p>If the initiator rejects this problem, the transaction rolls back, even if a later call has succeeded.
      */
-    UNDONE_WORK(WARN,
+    UNDONE_WORK(
+            WARN,
             "A distributed transaction committed without the work of %s, which was rolled back there although the call reported success.",
             "If that is a failure, let the exception leave the handler, or check the response and throw in the caller.",
             "A distributed transaction cannot commit without the work of %s, which was rolled back there although the call reported success."),
@@ -312,7 +350,8 @@ public enum CallProblem implements Problem {
      *
      * <p>Do the work in the handler, and return its result.
      */
-    ASYNCHRONOUS_HANDLER(ALWAYS_REJECTED,
+    ASYNCHRONOUS_HANDLER(
+            ALWAYS_REJECTED,
             "A call of a distributed transaction cannot be completed on another thread, as happens when a handler returns a Callable,"
                     + " CompletionStage, DeferredResult or reactive type: its branch belongs to this one",
             ""),
@@ -321,7 +360,8 @@ public enum CallProblem implements Problem {
      * A WebFlux handler completed on another thread, and did no work in its branch. Whatever it wrote on that thread or through R2DBC stays
      * after a rollback.
      */
-    HANDLER_ON_OTHER_THREAD(NEVER_REJECTED,
+    HANDLER_ON_OTHER_THREAD(
+            NEVER_REJECTED,
             "The handler of %s completed on another thread, and did no work in its distributed transaction. A rollback does not undo writes on"
                     + " other threads or through R2DBC.",
             "If it writes, call JDBC or JPA directly, in a handler with plain arguments and a plain result. To keep other requests off the event loop,"
@@ -333,7 +373,8 @@ public enum CallProblem implements Problem {
      *
      * <p>Return less data, or raise the limit.
      */
-    RESPONSE_TOO_LARGE(ALWAYS_REJECTED,
+    RESPONSE_TOO_LARGE(
+            ALWAYS_REJECTED,
             "The response of a call of a distributed transaction is longer than the %s bytes of distlock.txn.http.server.max-response-size",
             ""),
 
@@ -341,7 +382,8 @@ public enum CallProblem implements Problem {
      * An unlisted target has the name of a listed service without its dashes, as {@code DISTLOCK_TXN_HTTP_TARGETS_STOCKSERVICE_URL} creates
      * for {@code stock-service}. Calls to its address are signed for the wrong name, and the service responds with 401.
      */
-    MISSPELLED_TARGET(WARN,
+    MISSPELLED_TARGET(
+            WARN,
             "distlock.txn.http.targets.%s defines another service than the listed '%s', which rejects calls under that name with 401.",
             "Use the listed name. In environment variables, write its dashes as underscores: DISTLOCK_TXN_HTTP_TARGETS_%s_URL."),
 
@@ -349,7 +391,8 @@ public enum CallProblem implements Problem {
      * A handler returned a successful status, although its work rolls back. The caller's transaction rolls back too. Further votes of the same
      * handler are logged at INFO level.
      */
-    HIDDEN_ROLLBACK(NEVER_REJECTED,
+    HIDDEN_ROLLBACK(
+            NEVER_REJECTED,
             "%s votes to roll back branch %s: %s.",
             "Its status reports success, which is expected only if %s returns business errors that way.");
 

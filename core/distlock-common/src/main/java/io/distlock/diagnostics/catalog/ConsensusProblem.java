@@ -9,7 +9,8 @@ import io.distlock.diagnostics.Problem;
 /** Consensus. */
 public enum ConsensusProblem implements Problem {
     /** A ZooKeeper node of a consensus group has no credentials. Any client can change its registers. */
-    OPEN_ZOOKEEPER(WARN,
+    OPEN_ZOOKEEPER(
+            WARN,
             "Every client that reaches ZooKeeper at %s can change registers:",
             "set username and password of the node"),
 
@@ -17,7 +18,8 @@ public enum ConsensusProblem implements Problem {
      * Under {@code fsync-always}, a Redis node has {@code no-appendfsync-on-rewrite yes}. After a power loss during a rewrite or snapshot,
      * a register can choose two values, so rejecting this problem excludes the server.
      */
-    FSYNC_SUSPENDED(WARN,
+    FSYNC_SUSPENDED(
+            WARN,
             "Redis %s has no-appendfsync-on-rewrite yes, so it responds before writes are on disk during a rewrite or snapshot."
                     + " A power loss can then undo a consensus decision.",
             "Set no-appendfsync-on-rewrite no, also in its configuration file");

@@ -12,7 +12,8 @@ import io.distlock.diagnostics.Problem;
 /** {@code @Idempotent}. */
 public enum IdempotencyProblem implements Problem {
     /** The principal has no stable name. A repeated call of the same user is rejected as that of another. */
-    UNNAMED_PRINCIPAL(REJECTED,
+    UNNAMED_PRINCIPAL(
+            REJECTED,
             "@Idempotent cannot recognize the user of a repeated call, because the principal %s has no name.",
             "Let it implement AuthenticatedPrincipal or UserDetails."),
 
@@ -20,7 +21,8 @@ public enum IdempotencyProblem implements Problem {
      * The user has no name, or is named by the {@code toString()} of an application class. Users without a name get each other's results for
      * the same key. If the text changes, as with a token's expiry, a repeated call is rejected as that of another user.
      */
-    UNSTABLE_PRINCIPAL(WARN,
+    UNSTABLE_PRINCIPAL(
+            WARN,
             "@Idempotent cannot tell users apart reliably, because %s.",
             "Give the principal a name of its own, for example through AuthenticatedPrincipal or the sub claim, or pass a Principal argument."),
 
@@ -28,7 +30,8 @@ public enum IdempotencyProblem implements Problem {
      * A WebFlux handler has no parameter for its user, and Spring Security does not authenticate its thread. A user who sends the key and
      * arguments of another gets that user's result.
      */
-    WEBFLUX_PRINCIPAL(NEVER_REJECTED,
+    WEBFLUX_PRINCIPAL(
+            NEVER_REJECTED,
             "The @Idempotent handler '%s' cannot identify its user on WebFlux, so users who send the same key and arguments share one result.",
             "Add a Principal parameter, or add the user to the key. Either change affects repeats of earlier requests."),
 
@@ -36,12 +39,14 @@ public enum IdempotencyProblem implements Problem {
      * An {@code @Idempotent} method declares a checked exception that commits its transaction. That uses up the key without a result, so every
      * retry or redelivery is rejected.
      */
-    CHECKED_EXCEPTION(WARN,
+    CHECKED_EXCEPTION(
+            WARN,
             "The @Idempotent method '%s' declares %s, which commits its transaction and uses up the key.",
             "Use @Transactional(rollbackFor = Exception.class)."),
 
     /** A call has thrown an exception that does not roll its transaction back. Its key is used up, so every retry or redelivery is rejected. */
-    COMMITTED_FAILURE(WARN,
+    COMMITTED_FAILURE(
+            WARN,
             "The @Idempotent method '%s' has thrown %s, which does not roll back. Its key is used up, and repeats are rejected.",
             "If such a call should be repeatable, list the exception in rollbackFor."),
 
@@ -49,7 +54,8 @@ public enum IdempotencyProblem implements Problem {
      * Advice inside {@code @Transactional}, such as an aspect without an order, has caught the exception of a call. The transaction commits, so
      * the key is used up without a result.
      */
-    HIDDEN_FAILURE(WARN,
+    HIDDEN_FAILURE(
+            WARN,
             "The @Idempotent method '%s' has thrown %s, but advice inside its transaction has caught it. Its key is used up, and repeats are rejected.",
             "Give that aspect an @Order that precedes the transaction's advice, such as 0."),
 
@@ -57,7 +63,8 @@ public enum IdempotencyProblem implements Problem {
      * A call has the key of an earlier one, but other arguments or another principal, and is rejected. Either a client has reused its key, or
      * the payload of a true repeat changes between attempts.
      */
-    OTHER_REQUEST(NEVER_REJECTED,
+    OTHER_REQUEST(
+            NEVER_REJECTED,
             "A call of '%s' was rejected, because its key was used with other arguments or by another principal.",
             "If a repeat can differ, as in a time or a count of attempts, name what must be the same in the attribute 'compare'."),
 
@@ -65,7 +72,8 @@ public enum IdempotencyProblem implements Problem {
      * A method changes one of its arguments, as MyBatis and JPA do when they set a generated ID. A repeat does not run the method, so its caller
      * finds the argument unchanged.
      */
-    CHANGES_ARGUMENT(WARN,
+    CHANGES_ARGUMENT(
+            WARN,
             "The @Idempotent method '%s' changes its argument '%s', which does not happen in a repeated call.",
             "If the caller reads a value such as a generated ID from it, return that value instead."),
 
@@ -73,17 +81,20 @@ public enum IdempotencyProblem implements Problem {
      * The key is an object with a field that is zero, false or empty. If a deployment adds such a field, every key changes, and the repeat of
      * an earlier request runs again.
      */
-    OBJECT_KEY(WARN,
+    OBJECT_KEY(
+            WARN,
             "The key of '%s' is an object, so a repeat runs again after a deployment that changes its fields.",
             "Name the parts instead, as in {#key.tenant, #key.id}. That changes the keys once."),
 
     /** Two methods have the same name in {@code @Idempotent}. Only one of them runs for each key. */
-    SAME_NAME(REJECTED,
+    SAME_NAME(
+            REJECTED,
             "The @Idempotent methods %s and %s have the same name '%s', so only one of them runs for each key.",
             "Give each its own name, or let both call one annotated method."),
 
     /** A try calls an {@code @Idempotent} method. Its key stays used after a cancel, so a retry skips the work. */
-    IN_TRY(REJECTED,
+    IN_TRY(
+            REJECTED,
             "The @Idempotent method '%s' is called by a @Try method, so its key stays used after a cancel, and a retry skips its work.",
             "Annotate the method that calls the try instead."),
 
@@ -91,13 +102,15 @@ public enum IdempotencyProblem implements Problem {
      * An {@code @Idempotent} method commits separately, but the services or participants that it calls join the distributed transaction. After
      * a rollback, a retry skips their work.
      */
-    SEPARATE_TRANSACTION(REJECTED,
+    SEPARATE_TRANSACTION(
+            REJECTED,
             "The @Idempotent method '%s' commits in its own transaction, but the services or participants that it calls join the"
                     + " distributed one. If that rolls back, a retry skips their work.",
             "Remove REQUIRES_NEW from the method, and from its callers within the distributed transaction."),
 
     /** A result loses or changes data when it is stored as JSON. A repeated call gets another result. */
-    RESULT_CHANGED(REJECTED,
+    RESULT_CHANGED(
+            REJECTED,
             "A repeated call of '%s' gets another result, because %s is lost or changed in JSON.",
             "Declare its exact type, and remove Jackson annotations that shorten, mask or ignore it. Apply those to a response class that"
                     + " the caller creates."),
@@ -106,12 +119,14 @@ public enum IdempotencyProblem implements Problem {
      * A restored result differs from the original in a field, although it may be equal by {@code equals}. Typical are an entity's collections
      * and associations with {@code @JsonIgnore}. The caller of a repeat finds them empty.
      */
-    RESULT_INCOMPLETE(WARN,
+    RESULT_INCOMPLETE(
+            WARN,
             "A repeated call of '%s' gets an incomplete result, because %s is not restored from JSON.",
             "Return a record with the data that the caller needs, or make the field transient if no caller reads it."),
 
     /** The class of a result has lost or renamed a field since the first call. A repeated call gets no value for it. */
-    FIELD_REMOVED(WARN,
+    FIELD_REMOVED(
+            WARN,
             "A repeated call of '%s' gets an incomplete result, because its class no longer reads %s.",
             "If the field was renamed, add @JsonAlias. Otherwise, let Jackson deserialize it."),
 
@@ -119,7 +134,8 @@ public enum IdempotencyProblem implements Problem {
      * {@code @Idempotent} methods use a routing {@code DataSource}, and there is no {@code DatabaseRouting} bean. Expired requests are deleted
      * only in the default database.
      */
-    UNLISTED_DATABASES(WARN,
+    UNLISTED_DATABASES(
+            WARN,
             "@Idempotent methods use a routing DataSource, and expired requests are deleted only in its default database.",
             "If the methods write to others, define a DatabaseRouting bean that lists them."),
 
@@ -127,13 +143,15 @@ public enum IdempotencyProblem implements Problem {
      * {@code @Idempotent} methods use a router behind a {@code LazyConnectionDataSourceProxy}. The request is recorded first, so a route that
      * the method selects is ignored.
      */
-    LAZY_ROUTING(WARN,
+    LAZY_ROUTING(
+            WARN,
             "@Idempotent methods use a routing DataSource behind a LazyConnectionDataSourceProxy. The request is recorded first, so all"
                     + " their work uses the route of the caller.",
             "If a method selects a route, select it before the call instead."),
 
     /** An {@code @Idempotent} method joins a read-only transaction. The request could commit without its work. */
-    READ_ONLY_TRANSACTION(ALWAYS_REJECTED,
+    READ_ONLY_TRANSACTION(
+            ALWAYS_REJECTED,
             "The @Idempotent method '%s' joins a read-only transaction, which could commit the request without its work.",
             "Remove readOnly from its caller");
 

@@ -15,19 +15,22 @@ public enum JoinedProblem implements Problem {
      * One setting is changed with both {@code SET} and {@code SET LOCAL}. The connections of a transaction share a session, so the local value
      * can end early.
      */
-    SET_AND_SET_LOCAL(WARN,
+    SET_AND_SET_LOCAL(
+            WARN,
             "Transaction '%s' changes one setting with both SET and SET LOCAL. Its connections share a session, so the local value can end"
                     + " early.",
             "Use only one of the two statements for that setting."),
 
     /** Schemas are selected both with SQL and with {@code setSchema} or {@code setCatalog}. A statement can use the wrong schema. */
-    SCHEMA_SELECTED_TWICE(WARN,
+    SCHEMA_SELECTED_TWICE(
+            WARN,
             "Transaction '%s' selects schemas both with SQL and with setSchema or setCatalog. Its connections share a session, so a"
                     + " statement can use the wrong schema.",
             "Select and reset the schema in only one of these ways."),
 
     /** A {@code NOT_SUPPORTED} method sets a variable, or reads the last generated ID. Each of its statements can get another connection. */
-    SESSION_STATE_WITHOUT_TRANSACTION(WARN,
+    SESSION_STATE_WITHOUT_TRANSACTION(
+            WARN,
             "Transaction '%s' relies on session state in a method with propagation NOT_SUPPORTED. Each statement there can get another"
                     + " connection.",
             "Use REQUIRES_NEW, or @DistributedTransaction(propagation = NOT_SUPPORTED)."),
@@ -36,23 +39,27 @@ public enum JoinedProblem implements Problem {
      * One connection, usually that of open-in-view, serves both joined and independent work. A session lock, temporary table or setting
      * applies only to one of them.
      */
-    SESSION_STATE_SPLIT(WARN,
+    SESSION_STATE_SPLIT(
+            WARN,
             "Transaction '%s' uses one connection for both joined and independent work, which run in different database sessions. A"
                     + " session lock, temporary table or setting that it created with SQL applies only to one of them.",
             "Create and remove such state within one local transaction, or disable spring.jpa.open-in-view."),
 
     /** A transaction reads a table from its snapshot after its own independent work has changed that table. It does not see that change. */
-    OLD_SNAPSHOT(WARN,
+    OLD_SNAPSHOT(
+            WARN,
             "Transaction '%s' reads table '%s' from a snapshot that may precede its own independent changes to that table.",
             "Use READ COMMITTED, or make those changes with propagation REQUIRED."),
 
     /** {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} work reads a table that the transaction has changed. It does not see those changes. */
-    INDEPENDENT_READ(WARN,
+    INDEPENDENT_READ(
+            WARN,
             "Transaction '%s' reads table '%s' in independent work, which cannot see the transaction's earlier changes to that table.",
             "If the work depends on them, use propagation REQUIRED or an after-commit listener."),
 
     /** A transaction reads a table through another pool than the one through which it has changed it. It does not see those changes. */
-    READ_THROUGH_OTHER_POOL(WARN,
+    READ_THROUGH_OTHER_POOL(
+            WARN,
             "Transaction '%s' reads table '%s' through '%s', which cannot see the changes that it made through '%s', another pool of the"
                     + " same database.",
             "Use the writing pool for reads inside distributed transactions."),
@@ -61,12 +68,14 @@ public enum JoinedProblem implements Problem {
      * A second connection reads a table that the open local transaction of the first has changed. Both share a session, so it sees uncommitted
      * rows.
      */
-    SECOND_CONNECTION_READ(WARN,
+    SECOND_CONNECTION_READ(
+            WARN,
             "Transaction '%s' reads on a second connection of '%s', which sees the uncommitted changes of the first.",
             "To read only committed rows, use propagation REQUIRES_NEW."),
 
     /** An advisory lock is released after a write. The write commits only with the outcome, so the next holder can overwrite it. */
-    SESSION_LOCK_RELEASED(WARN,
+    SESSION_LOCK_RELEASED(
+            WARN,
             "Transaction '%s' releases a database lock before its changes commit, so the next holder can overwrite them.",
             "Use @DistributedLock, which is held until the outcome, or a row lock."),
 
@@ -74,13 +83,15 @@ public enum JoinedProblem implements Problem {
      * {@code set_config} gets its name or scope as a parameter, or has nested parentheses in its value. A local setting then also applies to
      * later local transactions.
      */
-    HIDDEN_LOCAL_SETTING(WARN,
+    HIDDEN_LOCAL_SETTING(
+            WARN,
             "Transaction '%s' calls set_config with arguments that hide its name or scope. A local setting then also applies to later"
                     + " local transactions.",
             "Write the name and the scope as literals, as in set_config('app.tenant', ?, true)."),
 
     /** {@code SET LOCAL} runs outside a local transaction, where it would have no effect. It now applies to later statements. */
-    LOCAL_SETTING_WITHOUT_TRANSACTION(WARN,
+    LOCAL_SETTING_WITHOUT_TRANSACTION(
+            WARN,
             "Transaction '%s' makes a local setting outside any local transaction. It then also applies to later statements.",
             "Run the statements that need it in a @Transactional method."),
 
@@ -88,24 +99,28 @@ public enum JoinedProblem implements Problem {
      * A temporary table has {@code ON COMMIT DELETE ROWS}, or {@code IF NOT EXISTS} and {@code ON COMMIT DROP}. A local commit does not empty
      * it, so later methods see its rows.
      */
-    TEMPORARY_TABLE(WARN,
+    TEMPORARY_TABLE(
+            WARN,
             "Transaction '%s' creates a temporary table with ON COMMIT, which keeps its rows at a local commit. Later local transactions"
                     + " see them.",
             "Delete its rows before each use."),
 
     /** A statement consists of several, and one of them is {@code COMMIT}. A rollback does not undo its changes. */
-    COMMITTING_SCRIPT(WARN,
+    COMMITTING_SCRIPT(
+            WARN,
             "Transaction '%s' runs a script that contains COMMIT, so a rollback does not undo its changes.",
             "Remove BEGIN and COMMIT from it, or run it with propagation REQUIRES_NEW."),
 
     /** The application ended the database transaction itself, and the distributed transaction then rolled back. What it had committed remains. */
-    COMMITTED_EARLY(NEVER_REJECTED,
+    COMMITTED_EARLY(
+            NEVER_REJECTED,
             "%s rolls back, but changes in '%s' may remain, because the application ended the database transaction earlier.",
             "Inside a distributed transaction, use neither COMMIT statements, procedures that commit, statements that commit implicitly"
                     + " such as TRUNCATE on MySQL, nor commit() of an unwrapped connection"),
 
     /** In a called service, a statement would commit or uses a temporary table. MySQL and MariaDB reject it in an XA branch. */
-    STATEMENT_REJECTED(ALWAYS_REJECTED,
+    STATEMENT_REJECTED(
+            ALWAYS_REJECTED,
             "The database rejects this statement in %s. The usual cause is that it would commit, as DDL, TRUNCATE and procedures with"
                     + " their own transaction do, or that it uses a temporary table.",
             "Run it with REQUIRES_NEW, or outside the call: %s"),
@@ -116,15 +131,15 @@ public enum JoinedProblem implements Problem {
      *
      * <p>Commit or roll back that connection first.
      */
-    UNCOMMITTED_CONNECTION(ALWAYS_REJECTED,
-            "A connection of '%s' has changes that were neither committed nor rolled back",
-            ""),
+    UNCOMMITTED_CONNECTION(
+            ALWAYS_REJECTED, "A connection of '%s' has changes that were neither committed nor rolled back", ""),
 
     /**
      * A statement fails outside a local transaction, after a write. The database aborts the branch, so the transaction rolls back even if the
      * exception is caught.
      */
-    FAILED_STATEMENT(ALWAYS_REJECTED,
+    FAILED_STATEMENT(
+            ALWAYS_REJECTED,
             "A statement failed outside any local transaction, which undoes the earlier work in '%s'.",
             "To continue after such an error, run the statement in a @Transactional method: %s"),
 
@@ -134,26 +149,28 @@ public enum JoinedProblem implements Problem {
      *
      * <p>Use one connection at a time, or {@code REQUIRES_NEW} for the other work.
      */
-    SHARED_ROLLBACK(ALWAYS_REJECTED,
+    SHARED_ROLLBACK(
+            ALWAYS_REJECTED,
             "A local transaction of '%s' rolled back, which would also undo the work of another connection",
             ""),
 
     /** Code commits on a connection of its own inside a local transaction, as ID generators do. That work joins too, so a rollback undoes it. */
-    SECOND_CONNECTION_COMMIT(WARN,
+    SECOND_CONNECTION_COMMIT(
+            WARN,
             "Transaction '%s' commits on a second connection of '%s' inside a local transaction. That work joins too, so a rollback undoes"
                     + " it.",
             "If it must remain, such as the allocation of IDs, run it with propagation REQUIRES_NEW."),
 
     /** A statement with streams, output parameters or a batch was prepared before the transaction's first write. It cannot move to the branch. */
-    STATEMENT_BEFORE_BRANCH(ALWAYS_REJECTED,
-            "This statement was created before %s first wrote to its database.",
-            "Create it again"),
+    STATEMENT_BEFORE_BRANCH(
+            ALWAYS_REJECTED, "This statement was created before %s first wrote to its database.", "Create it again"),
 
     /**
      * Outside {@code @Transactional}, SQL or a procedure changes a table of which the method has loaded an entity. That entity is outdated,
      * and can overwrite the change. A change by a function or trigger is not detected.
      */
-    OUTDATED_ENTITY(WARN,
+    OUTDATED_ENTITY(
+            WARN,
             "Transaction '%s' may change table '%s' with SQL while it has a JPA entity of that table. Later queries return the outdated"
                     + " entity, which can overwrite the change.",
             "Run the SQL in a @Transactional method."),
@@ -162,7 +179,8 @@ public enum JoinedProblem implements Problem {
      * A method changes a JPA entity outside {@code @Transactional}, calls a method that rolls back, and catches the exception. The change is
      * stored, and can overwrite what SQL has changed in that row.
      */
-    ENTITY_CHANGE_SURVIVES(WARN,
+    ENTITY_CHANGE_SURVIVES(
+            WARN,
             "Transaction '%s' changes a JPA entity outside any local transaction, and a later local transaction rolls back. That rollback"
                     + " does not undo the change, which commits.",
             "Add @Transactional to the method, or change entities only inside @Transactional methods."),
@@ -171,7 +189,8 @@ public enum JoinedProblem implements Problem {
      * A method changes a JPA entity both before and after a writing {@code @Transactional} method, which detaches it. Only the first change is
      * stored.
      */
-    DETACHED_ENTITY(WARN,
+    DETACHED_ENTITY(
+            WARN,
             "Transaction '%s' changes the JPA entity %s after a local transaction has detached it. That change is not stored, although"
                     + " earlier ones were.",
             "Add @Transactional to the method, or change entities only inside @Transactional methods."),
@@ -180,13 +199,15 @@ public enum JoinedProblem implements Problem {
      * A method persists a JPA entity outside {@code @Transactional}, before its first statement. The entity is stored with the route of that
      * statement.
      */
-    ROUTE_OF_PERSIST(WARN,
+    ROUTE_OF_PERSIST(
+            WARN,
             "Transaction '%s' persists a JPA entity outside any local transaction, before its first statement. The entity is stored with"
                     + " the route of that statement, even if another was selected for it.",
             "Persist it in a @Transactional method."),
 
     /** A method declares an isolation level after earlier work has written to the same database. It runs at the earlier level. */
-    ISOLATION_IGNORED(REJECTED,
+    ISOLATION_IGNORED(
+            REJECTED,
             "%s does not get its isolation level, because earlier work has begun the branch of '%s'.",
             "Declare the level on a method that encloses all database work of the call, or in"
                     + " spring.datasource.hikari.transaction-isolation."),
@@ -195,38 +216,44 @@ public enum JoinedProblem implements Problem {
      * Independent work timed out on a row lock, after its transaction had written to the same database. It probably waited for that
      * transaction.
      */
-    BLOCKED_BY_OWN_BRANCH(NEVER_REJECTED,
+    BLOCKED_BY_OWN_BRANCH(
+            NEVER_REJECTED,
             "%s runs outside the transaction of %s, and timed out on a row lock. The likely holder is that transaction, whose earlier work"
                     + " in '%s' has not committed yet.",
             "Use propagation REQUIRED if it changes the same rows. A TCC try cannot join, so let only the try or only its caller change"
                     + " them. On MySQL and MariaDB, a gap lock can also block inserts of other rows."),
 
     /** A router selects a target that was added after startup. Its work does not join, and stays after a rollback. */
-    UNKNOWN_ROUTE(REJECTED,
+    UNKNOWN_ROUTE(
+            REJECTED,
             "Transaction '%s' uses a target that was added to the routing DataSource '%s' after startup, so a rollback does not undo that"
                     + " work.",
             "Give the router all of its targets when it is created, because recovery has to know every database."),
 
     /** A distributed transaction begins inside {@code Db.tx} of MyBatis-Flex. Its SQL can follow that transaction instead of its own outcome. */
-    INSIDE_FLEX_TRANSACTION(WARN,
+    INSIDE_FLEX_TRANSACTION(
+            WARN,
             "Distributed transaction '%s' begins inside a transaction of MyBatis-Flex, such as Db.tx. Its SQL can commit or roll back with"
                     + " that transaction, whatever its own outcome is.",
             "Begin the distributed transaction first."),
 
     /** A {@code DataSource} routes to pools that distlock cannot see. Their work does not join, and stays after a rollback. */
-    UNKNOWN_ROUTER(REJECTED,
+    UNKNOWN_ROUTER(
+            REJECTED,
             "Transaction '%s' uses DataSource '%s', which selects one of several pools that are not beans, so a rollback does not undo"
                     + " that work.",
             "Declare the pools, or the routing DataSource inside the wrapper, as beans. With MyBatis-Flex, declare every pool, a @Primary"
                     + " FlexDataSource over them, and the DataSourceAdvice that @UseDataSource needs."),
 
     /** A {@code @DSTransactional} method runs in a distributed transaction. It commits its own connections, so its work stays after a rollback. */
-    DS_TRANSACTIONAL(REJECTED,
+    DS_TRANSACTIONAL(
+            REJECTED,
             "Transaction '%s' uses the routing DataSource '%s' in a @DSTransactional method, so a rollback does not undo that work.",
             "Remove @DSTransactional there, because the distributed transaction already spans the databases."),
 
     /** A joined database is used inside a transaction of an exempt one, to write or after earlier writes. That work does not join. */
-    INSIDE_EXEMPT_TRANSACTION(REJECTED,
+    INSIDE_EXEMPT_TRANSACTION(
+            REJECTED,
             "Transaction '%s' uses '%s' inside a transaction of an exempt DataSource, so a rollback does not undo that work.",
             "Move that work out of the exempt DataSource's transaction, or declare REQUIRES_NEW if it is meant to be independent."),
 
@@ -234,13 +261,15 @@ public enum JoinedProblem implements Problem {
      * A local transaction commits statements that it ran inside the independent transaction of another manager. They do not join, and stay
      * after a rollback.
      */
-    INSIDE_OTHER_MANAGER(REJECTED,
+    INSIDE_OTHER_MANAGER(
+            REJECTED,
             "Transaction '%s' commits work that it ran in '%s' inside an independent transaction of another manager, so a rollback does"
                     + " not undo that work.",
             "Move that work out of the independent transaction, or declare REQUIRES_NEW for its own manager too."),
 
     /** Code calls {@code getConnection} with arguments. That connection does not join, and its work stays after a rollback. */
-    CONNECTION_WITH_ARGUMENTS(REJECTED,
+    CONNECTION_WITH_ARGUMENTS(
+            REJECTED,
             "Transaction '%s' requests a connection with its own credentials or timeout, so a rollback does not undo that work.",
             "Call getConnection() without arguments, on a DataSource bean for those credentials."),
 
@@ -248,7 +277,8 @@ public enum JoinedProblem implements Problem {
      * A transaction manager commits on a pool that is not a singleton bean, or on a connection from before the transaction. That work stays
      * after a rollback.
      */
-    FOREIGN_CONNECTION(REJECTED,
+    FOREIGN_CONNECTION(
+            REJECTED,
             "Transaction '%s' commits work of '%s' on a connection that has not joined it, so a rollback does not undo that work.",
             "Declare the connection pool as a DataSource bean without @RefreshScope, and obtain the connection inside the transaction."
                     + " If the work is meant to be independent, use REQUIRES_NEW or distlock.txn.local.excluded-managers."),
@@ -257,7 +287,8 @@ public enum JoinedProblem implements Problem {
      * A task of a propagating executor or circuit breaker uses the database. It does not see the transaction's changes, and its writes stay
      * after a rollback.
      */
-    OTHER_THREAD(WARN,
+    OTHER_THREAD(
+            WARN,
             "Transaction '%s' uses the database on the thread of an executor or circuit breaker. That work does not see the transaction's"
                     + " changes, and a rollback does not undo it.",
             "Run only remote calls and TCC steps there, and write on the thread of the annotated method."),
@@ -266,14 +297,16 @@ public enum JoinedProblem implements Problem {
      * SQL runs under a transaction manager that is not a bean. It joins even with {@code REQUIRES_NEW}, unless that suspends the transaction
      * of a manager bean, and after-commit callbacks run before the outcome.
      */
-    UNOBSERVED_MANAGER(WARN,
+    UNOBSERVED_MANAGER(
+            WARN,
             "Transaction '%s' runs SQL under a transaction manager that is not a bean with a DataSource. The SQL joins it even with"
                     + " REQUIRES_NEW, and that manager's after-commit callbacks run before the outcome is known.",
             "Declare the manager of the database as a bean, and use it for this work. Keep its class, because a library such as"
                     + " MyBatis-Flex ignores other managers."),
 
     /** SQL runs on a {@code DataSource} that is not a singleton bean. Its writes commit at once, and stay after a rollback. */
-    UNKNOWN_POOL(NEVER_REJECTED,
+    UNKNOWN_POOL(
+            NEVER_REJECTED,
             "Transaction '%s' runs SQL on a DataSource that is not a singleton bean. Its writes commit at once, and a rollback does not"
                     + " undo them.",
             "Declare the pool as a bean without @RefreshScope or another scope. If its work is meant to be independent, also name it in"
@@ -284,24 +317,28 @@ public enum JoinedProblem implements Problem {
      *
      * <p>Such a pool commits before the decision in the initiator, and does not join in a called service.
      */
-    ADDED_POOL(WARN,
+    ADDED_POOL(
+            WARN,
             "Transaction '%s' uses a pool that was added to MyBatis-Flex after startup. Its writes commit on their own, and can stay after a rollback.",
             "Declare every pool as a bean, with a @Primary FlexDataSource over them."),
 
     /** SQL runs through a direct reference to a pool, instead of its bean. Its writes stay after a rollback. */
-    RAW_POOL(NEVER_REJECTED,
+    RAW_POOL(
+            NEVER_REJECTED,
             "Transaction '%s' runs SQL through a direct reference to a pool, instead of its bean. Its writes do not join, and a rollback"
                     + " does not undo them.",
             "Inject the DataSource bean."),
 
     /** An after-commit callback runs after the route of its method has been reset. It can use another database. */
-    ROUTE_OF_CALLBACK(WARN,
+    ROUTE_OF_CALLBACK(
+            WARN,
             "Transaction '%s' runs an after-commit callback at its end, when a routing DataSource no longer has the route of the method"
                     + " that registered it.",
             "If the callback uses the database, pass the routing key in its event and select the route there."),
 
     /** A read-only method is routed to another pool than the earlier writes. A replica does not see them before the outcome. */
-    READ_ON_OTHER_POOL(WARN,
+    READ_ON_OTHER_POOL(
+            WARN,
             "Transaction '%s' runs a read-only method on another pool than its earlier writes. If that is a replica, it cannot see them"
                     + " before the outcome.",
             "If the method depends on those writes, run it on the primary, for example by calling it from a @Transactional method."),
@@ -310,13 +347,15 @@ public enum JoinedProblem implements Problem {
      * Two AOP proxies lead to one pool. Inside a local transaction, Spring gives both the same connection. It is rejected only if both are
      * beans.
      */
-    SHARED_RESOURCE_KEY(WARN,
+    SHARED_RESOURCE_KEY(
+            WARN,
             "DataSource '%s' and another object are AOP proxies of the same pool. Inside a local transaction, Spring gives both the same"
                     + " connection.",
             "If one of them prepares its connections differently, implement it as a DelegatingDataSource."),
 
     /** A delegating {@code DataSource} got a new target after startup. Its work does not join, and stays after a rollback. */
-    REPLACED_TARGET(WARN,
+    REPLACED_TARGET(
+            WARN,
             "The target of DataSource '%s' was replaced after startup. It does not join distributed transactions, and a rollback does not"
                     + " undo its writes.",
             "Use a DataSource bean as the new target, or restart the application."),
@@ -325,19 +364,22 @@ public enum JoinedProblem implements Problem {
      * A {@code DataSource} joins through a scoped proxy. A branch can stay prepared if the scope is inactive, or provides a pool of another
      * database.
      */
-    SCOPED_POOL(WARN,
+    SCOPED_POOL(
+            WARN,
             "DataSource '%s' joins distributed transactions through a scoped proxy. A branch can stay prepared if the scope is inactive"
                     + " during recovery, or provides a pool of another database.",
             "Declare each pool as a singleton bean, and restart the application to change its address."),
 
     /** A connection with auto-commit off is closed without a commit. Its changes are committed, although the pool would roll them back. */
-    CLOSED_WITHOUT_COMMIT(WARN,
+    CLOSED_WITHOUT_COMMIT(
+            WARN,
             "Transaction '%s' closes a connection of '%s' without committing its changes. They are committed, although the pool would roll"
                     + " them back.",
             "Call commit() or rollback(), or run the statements in a @Transactional method."),
 
     /** A {@code TransactionExecutionListener} implements {@code afterCommit}. It is called at the local commit, which can still be rolled back. */
-    EXECUTION_LISTENER(WARN,
+    EXECUTION_LISTENER(
+            WARN,
             "Transaction '%s' calls afterCommit of the TransactionExecutionListener %s at a local commit, which can still be rolled back.",
             "Use a TransactionSynchronization or @TransactionalEventListener for actions that need the outcome."),
 
@@ -345,7 +387,8 @@ public enum JoinedProblem implements Problem {
      * A {@code DataSource} bean is refresh-scoped, was created before the post-processors, or was registered as an instance. Its work does
      * not join, and stays after a rollback.
      */
-    UNPROCESSED_BEAN(WARN,
+    UNPROCESSED_BEAN(
+            WARN,
             "DataSource '%s' cannot join distributed transactions, because it is refresh-scoped, or was created before post-processors or"
                     + " registered as an instance. A rollback does not undo its work.",
             "Declare it with a @Bean method without @RefreshScope, on which no post-processor depends. If its work is meant to be"
@@ -357,7 +400,8 @@ public enum JoinedProblem implements Problem {
      *
      * <p>Name it in {@code distlock.txn.xa.non-xa-data-sources}, or declare a plain pool for each database.
      */
-    UNSUPPORTED_WRAPPER(WARN,
+    UNSUPPORTED_WRAPPER(
+            WARN,
             "%s. If it shards or routes statements, its work in distributed transactions fails or is not atomic.",
             "%s"),
 
@@ -365,7 +409,8 @@ public enum JoinedProblem implements Problem {
      * The route changes between two statements of one MyBatis session, as between an interceptor and its call. The second would use the wrong
      * database.
      */
-    ROUTE_CHANGED_IN_SESSION(ALWAYS_REJECTED,
+    ROUTE_CHANGED_IN_SESSION(
+            ALWAYS_REJECTED,
             "The route changed between two statements that share a MyBatis session, as an interceptor and its call do.",
             "Run the inner statement with propagation REQUIRES_NEW");
 

@@ -15,25 +15,26 @@ public enum LockProblem implements Problem {
      *
      * <p>Remove the property, except in tests that need no locks.
      */
-    DISABLED(WARN,
-            "distlock.enabled is false: methods with @DistributedLock run without their locks",
-            ""),
+    DISABLED(WARN, "distlock.enabled is false: methods with @DistributedLock run without their locks", ""),
 
     /**
      * {@code key} evaluates to a collection, which may be an intended composite key. Calls whose collections overlap do not exclude each
      * other.
      */
-    COLLECTION_KEY(WARN,
+    COLLECTION_KEY(
+            WARN,
             "%s does not exclude calls with overlapping elements: key = \"%s\" is one lock for a whole collection.",
             "To lock each element, put the collection in keys. For one composite key, list its parts: key = \"{#a, #b}\"."),
 
     /** A key expression concatenates a null value, which becomes the text {@code null}. Unrelated calls share that lock. */
-    NULL_IN_KEY(WARN,
+    NULL_IN_KEY(
+            WARN,
             "The %s has concatenated a null value, so all calls without that value share one lock.",
             "Validate the argument, or skip the lock with a condition. If they should share it, write a default: (#phone ?: 'null')."),
 
     /** A key contains an object of a final class without {@code toString()}. Equal arguments get different locks. */
-    IDENTITY_KEY(REJECTED,
+    IDENTITY_KEY(
+            REJECTED,
             "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
             "Use a property that identifies it, such as #order.id."),
 
@@ -41,12 +42,14 @@ public enum LockProblem implements Problem {
      * A key contains an object whose class has no {@code toString()}, although a subclass may have one. Equal arguments can get different
      * locks.
      */
-    POSSIBLE_IDENTITY_KEY(WARN,
+    POSSIBLE_IDENTITY_KEY(
+            WARN,
             "%s locks different keys for equal arguments: %s = \"%s\" uses the identity of %s.",
             "Use a property that identifies it, such as #order.id."),
 
     /** The key of a {@code LockRequest} contains an object without {@code toString()}. Equal objects get different locks. */
-    IDENTITY_KEY_IN_CODE(WARN,
+    IDENTITY_KEY_IN_CODE(
+            WARN,
             "Lock '%s' has a key that uses the identity of %s, so equal objects get different locks.",
             "Pass a property that identifies it, such as order.getId()."),
 
@@ -54,13 +57,15 @@ public enum LockProblem implements Problem {
      * A {@code LockRequest} uses an object's {@code toString()} as its key, and an annotation of that name uses plain values. They do not
      * exclude each other, so updates can be lost.
      */
-    MIXED_KEYS(WARN,
+    MIXED_KEYS(
+            WARN,
             "Lock '%s' is requested with an object's toString() as its key, but %s gives plain values. These are different locks, so"
                     + " updates can be lost.",
             "Pass the values to LockRequest, such as sku.code() or an enum's name(). For the attribute keys, use LockRequest.keys."),
 
     /** The action of {@code LockManager.call} returns an unfinished future or a lazy result. That work runs without the lock. */
-    UNFINISHED_RESULT(NEVER_REJECTED,
+    UNFINISHED_RESULT(
+            NEVER_REJECTED,
             "Lock '%s' does not cover the remaining work of the %s that the action of LockManager.call has returned.",
             "Wait for the result inside the action, or use @DistributedLock on a method that returns a CompletionStage, Mono or Flux."),
 
@@ -68,7 +73,8 @@ public enum LockProblem implements Problem {
      * A lock is acquired programmatically inside a writing transaction, and released before that transaction ends. The next holder can read
      * the old data, and updates can be lost.
      */
-    EARLY_RELEASE(WARN,
+    EARLY_RELEASE(
+            WARN,
             "Lock '%s' was acquired inside a transaction and released before the transaction ended. The next holder can read the data"
                     + " before this transaction commits, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock, or LockRequest.withRelease(AFTER_TRANSACTION). With another adapter, acquire the"
@@ -79,7 +85,8 @@ public enum LockProblem implements Problem {
      * Code writes in a distributed transaction under a handle, a thread lock or the lock of a reactive method, which is released before the
      * outcome. The next holder can read the old data, and updates can be lost.
      */
-    RELEASE_BEFORE_OUTCOME(WARN,
+    RELEASE_BEFORE_OUTCOME(
+            WARN,
             "Lock '%s' was released before the distributed transaction ended. The writes made under it stay invisible until then, even after"
                     + " a local commit, so updates can be lost.",
             "Use LockManager.run or call, @DistributedLock on a blocking method, or LockRequest.withRelease(AFTER_TRANSACTION). If the lock"
@@ -89,30 +96,35 @@ public enum LockProblem implements Problem {
      * An annotated method reenters a handle, a thread lock or an {@code AFTER_METHOD} lock, which is released before the commit. The
      * transaction commits without the lock, and updates can be lost.
      */
-    ENDED_BY_OUTER_LOCK(WARN,
+    ENDED_BY_OUTER_LOCK(
+            WARN,
             "Lock '%s' of %s should last until the transaction ends, but an outer lock on the same key released it earlier, so updates can"
                     + " be lost.",
             "Give the outer lock the release time AFTER_TRANSACTION, or acquire the inner one with LockManager.run or call, which extend it."),
 
     /** One name is used for optimistic locks and for locks of another mode. They do not exclude each other, so updates can be lost. */
-    MIXED_MODES(WARN,
+    MIXED_MODES(
+            WARN,
             "Lock '%s' is used with the mode OPTIMISTIC and with a mode that holds the lock. They do not exclude each other, so updates"
                     + " can be lost.",
             "Use one kind for all code that changes the resource, or give different resources different names."),
 
     /** An annotation names a store, and its lock name is also used in another store. These locks do not exclude each other. */
-    MIXED_STORES(WARN,
+    MIXED_STORES(
+            WARN,
             "Lock '%s' is used in the stores '%s' and '%s'. They do not exclude each other, so updates can be lost.",
             "Set distlock.locks.<name>.store, which applies to annotations and code, or give different resources different names."),
 
     /** A process has used more than 1,000 lock names. With Micrometer, each name keeps its meters in memory. */
-    MANY_NAMES(NEVER_REJECTED,
+    MANY_NAMES(
+            NEVER_REJECTED,
             "This process has used more than %s lock names, most recently '%s'. With Micrometer, each name keeps its meters in memory"
                     + " until the process stops.",
             "Pass IDs as the key: LockRequest.of(\"order\", id)."),
 
     /** A process has used more than 10,000 quorum keys. Their registers are never deleted, and can fill the servers. */
-    MANY_QUORUM_KEYS(NEVER_REJECTED,
+    MANY_QUORUM_KEYS(
+            NEVER_REJECTED,
             "This process has used more than %s keys in the quorum store, most recently for lock '%s'. Their registers are never deleted,"
                     + " and every lock fails once the servers are full.",
             "Use another store for unbounded keys, such as order IDs."),
@@ -121,7 +133,8 @@ public enum LockProblem implements Problem {
      * A method with {@code holdOnFailure = false} returns normally, and a rollback follows its commit. A repeated call can duplicate the
      * committed work.
      */
-    HOLD_SKIPPED_AFTER_COMMIT(NEVER_REJECTED,
+    HOLD_SKIPPED_AFTER_COMMIT(
+            NEVER_REJECTED,
             "Lock '%s' skips its minHoldTime because its last transaction rolled back, although an earlier one committed and the method"
                     + " returned normally. A repeated call can duplicate the committed work.",
             "Run optional transactions outside the locked method, or remove holdOnFailure = false."),
@@ -130,7 +143,8 @@ public enum LockProblem implements Problem {
      * A thread unlocks the {@code READ} or {@code WRITE} view of a {@code ThreadLock}, but holds the lock only in the other mode. That hold
      * ends instead, so the remaining work can run without the lock.
      */
-    UNLOCK_OF_OTHER_MODE(NEVER_REJECTED,
+    UNLOCK_OF_OTHER_MODE(
+            NEVER_REJECTED,
             "unlock() was called on the %s view of lock '%s', which the thread has not locked. It ends a hold of the other mode instead, so"
                     + " the remaining work can run without the lock.",
             "Unlock only the view that you have locked. For a writer, isHeldByCurrentThread() is also true on the READ view."),
@@ -139,13 +153,15 @@ public enum LockProblem implements Problem {
      * A method has Spring Framework's {@code @Retryable} and a {@code minHoldTime}. Its retry finds the lock taken by the failed attempt, and
      * a skipped retry hides the failure.
      */
-    RETRY_MEETS_HOLD_TIME(WARN,
+    RETRY_MEETS_HOLD_TIME(
+            WARN,
             "%s is @Retryable, but a failed attempt keeps lock '%s' for its minHoldTime. The retry finds the lock busy, and if it is"
                     + " skipped, the failure is hidden.",
             "Set holdOnFailure = false, or retry in a bean that the locked method calls."),
 
     /** A {@code @Scheduled} method has a {@code minHoldTime} that equals its fixed rate. Up to every second run is skipped. */
-    HOLD_EQUALS_RATE(WARN,
+    HOLD_EQUALS_RATE(
+            WARN,
             "%s is @Scheduled at a fixed rate that equals the minHoldTime of lock '%s'. The next run can find the lock still held, and"
                     + " is skipped unless it waits.",
             "Set minHoldTime just below the rate, such as 55s for one minute."),
@@ -154,7 +170,8 @@ public enum LockProblem implements Problem {
      * A ShedLock provider has {@code withFullLease()}, but gets a shorter lease than {@code lockAtMostFor}. A longer outage of the store can
      * start a second job.
      */
-    SHEDLOCK_SHORT_LEASE(NEVER_REJECTED,
+    SHEDLOCK_SHORT_LEASE(
+            NEVER_REJECTED,
             "Lock '%s' has a lease of %s instead of %s, so a longer outage of the store can start a second job.",
             "LockExtender does not lengthen the lease: raise lockAtMostFor. On ZooKeeper, change distlock.locks.shedlock.store."
                     + " Otherwise, remove distlock.locks.shedlock.lease-time."),
@@ -163,7 +180,8 @@ public enum LockProblem implements Problem {
      * An annotated method, {@code run}, {@code call} or a request with {@code AFTER_TRANSACTION} acquires a lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can miss the changes of
      * the previous holder, and updates can be lost.
      */
-    INSIDE_SNAPSHOT(WARN,
+    INSIDE_SNAPSHOT(
+            WARN,
             "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
                     + " previous lock holder, and updates can be lost.",
             "Acquire the lock before the transaction begins, or use READ COMMITTED. For run or call around REQUIRES_NEW,"
@@ -173,7 +191,8 @@ public enum LockProblem implements Problem {
      * A reactive method acquires its lock inside a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction, or a method acquires one after
      * a distributed transaction has taken a snapshot. That snapshot can miss the changes of the previous holder.
      */
-    POSSIBLY_INSIDE_SNAPSHOT(WARN,
+    POSSIBLY_INSIDE_SNAPSHOT(
+            WARN,
             "Lock '%s' is acquired inside a %s transaction. If that transaction has already read data, it may not see the changes of the"
                     + " previous lock holder, and updates can be lost.",
             "Acquire the lock before the transaction begins, or use READ COMMITTED."),
@@ -182,7 +201,8 @@ public enum LockProblem implements Problem {
      * An optimistic method joins a {@code REPEATABLE READ} or {@code SERIALIZABLE} transaction. Its snapshot can be older than the version that
      * the lock reads, so a conflict can go undetected.
      */
-    OPTIMISTIC_INSIDE_SNAPSHOT(WARN,
+    OPTIMISTIC_INSIDE_SNAPSHOT(
+            WARN,
             "Optimistic lock '%s' reads its version inside a %s transaction. If that transaction has already read data, a conflict can go"
                     + " undetected, and updates can be lost.",
             "Put the lock on the method that begins the transaction, or on the handler of a called service, or use READ COMMITTED."),
@@ -191,7 +211,8 @@ public enum LockProblem implements Problem {
      * A handle or thread lock is acquired after a joined connection has read at {@code REPEATABLE READ} or {@code SERIALIZABLE}. That snapshot
      * can miss the changes of the previous holder.
      */
-    HANDLE_INSIDE_SNAPSHOT(WARN,
+    HANDLE_INSIDE_SNAPSHOT(
+            WARN,
             "Lock '%s' is acquired after its %s transaction has taken a snapshot. It may not see the changes of the previous lock holder, and"
                     + " updates can be lost.",
             "Acquire the lock before the transaction's first statement, or use READ COMMITTED."),
@@ -209,7 +230,8 @@ public enum LockProblem implements Problem {
      *
      * <p>Otherwise, correct the name.
      */
-    UNKNOWN_SECTION(WARN,
+    UNKNOWN_SECTION(
+            WARN,
             "%s is for a lock that no annotation names.",
             "Did you mean '%s'? Ignore this if the lock is acquired programmatically"),
 
@@ -221,7 +243,8 @@ public enum LockProblem implements Problem {
     INVALID_SECTION(WARN, "%s has no effect: names of locks have only a to z, 0 to 9 and dashes", ""),
 
     /** JDBC locks cannot reserve connections of their own. They wait while the application's pool is exhausted, so leases can expire. */
-    SHARED_POOL(WARN,
+    SHARED_POOL(
+            WARN,
             "Locks share the connections of the application and wait when its pool is exhausted.",
             "Reserving connections requires a HikariCP or Druid pool, and HikariCP on the class path. Define a DataSource with two"
                     + " connections as @Bean(defaultCandidate = false), and set distlock.jdbc.data-source to its name"),
@@ -230,18 +253,21 @@ public enum LockProblem implements Problem {
      * The host name of a single Redis leads to another writable server than this instance's connection. Instances that connect later use
      * the other server, so a lock can have two holders.
      */
-    MOVED_REDIS_NAME(NEVER_REJECTED,
+    MOVED_REDIS_NAME(
+            NEVER_REJECTED,
             "The Redis host name '%s' now leads to another server at %s, but this instance still keeps its locks at %s, so a lock can"
                     + " have two holders.",
             "Stop the former server, or make it a replica of the new one."),
 
     /** The application sets a connect string, and also has a {@code CuratorFramework} bean. Locks use the bean's servers. */
-    UNUSED_CONNECT_STRING(REJECTED,
+    UNUSED_CONNECT_STRING(
+            REJECTED,
             "distlock.zookeeper.connect-string has no effect: locks use the CuratorFramework bean '%s'.",
             "Remove the property or the bean."),
 
     /** The ZooKeeper client of locks has no credentials. Any client can read and remove the locks. */
-    OPEN_ZOOKEEPER(WARN,
+    OPEN_ZOOKEEPER(
+            WARN,
             "Every client that reaches ZooKeeper at %s can read and remove the locks:",
             "set distlock.zookeeper.auth.credentials, or distlock.zookeeper.acl=open if that is meant"),
 
@@ -251,7 +277,8 @@ public enum LockProblem implements Problem {
      *
      * <p>Remove the setting, or use Redis or ZooKeeper.
      */
-    KEEP_IDLE_UNSUPPORTED(NEVER_REJECTED,
+    KEEP_IDLE_UNSUPPORTED(
+            NEVER_REJECTED,
             "Lock '%s' is not kept for %s between calls: store '%s' cannot promptly notify a process of waiters",
             ""),
 
@@ -260,7 +287,8 @@ public enum LockProblem implements Problem {
      *
      * <p>Lower the value, or let the schedule keep the runs apart.
      */
-    SHEDLOCK_HOLD_LIMIT(NEVER_REJECTED,
+    SHEDLOCK_HOLD_LIMIT(
+            NEVER_REJECTED,
             "Lock '%s' is held for at least %s, which is the maximum, instead of its lockAtLeastFor of %s",
             "");
 

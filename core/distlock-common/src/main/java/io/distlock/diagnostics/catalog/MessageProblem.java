@@ -11,7 +11,8 @@ import io.distlock.diagnostics.Problem;
 /** Transactional messages. */
 public enum MessageProblem implements Problem {
     /** Transactional messages cannot reserve connections of their own. Delivery fails while the application's pool is exhausted. */
-    SHARED_POOL(WARN,
+    SHARED_POOL(
+            WARN,
             "Transactional messages share the connections of DataSource '%s', which %s. They use the database that background threads get,"
                     + " and fail while its pool is exhausted.",
             "Set distlock.txn.messages.data-source to a singleton HikariCP or Druid pool for one database."),
@@ -20,7 +21,8 @@ public enum MessageProblem implements Problem {
      * {@code spring.kafka.producer.value-serializer} is a JSON serializer, and Spring Cloud Stream's binder inherits it. Its bindings send
      * Base64 strings.
      */
-    BINDER_SERIALIZER(WARN,
+    BINDER_SERIALIZER(
+            WARN,
             "Spring Cloud Stream's Kafka binder inherits the JSON serializer in spring.kafka.producer.value-serializer, so bindings"
                     + " without use-native-encoding or a serializer of their own send Base64 strings.",
             "If you set it for transactional messages, remove it. Leave the serializers of spring.kafka.producer to Spring Cloud Stream."
@@ -30,14 +32,16 @@ public enum MessageProblem implements Problem {
      * A transaction sends many unordered messages where distlock cannot collect them until the commit. Each one rewrites all earlier ones,
      * which floods the database's log.
      */
-    REWRITTEN(NEVER_REJECTED,
+    REWRITTEN(
+            NEVER_REJECTED,
             "A transaction sends many messages from JPA callbacks, inside another manager's transaction, or under a manager that is not a"
                     + " bean. Each one rewrites all earlier ones, which floods the database's log.",
             "Send them from a @Transactional method of a manager bean, or set distlock.txn.messages.ordered=true once all instances are"
                     + " upgraded and its tables exist"),
 
     /** Instances with the same name and database are connected to different brokers. They deliver each other's messages to the wrong one. */
-    OTHER_CLUSTER(NEVER_REJECTED,
+    OTHER_CLUSTER(
+            NEVER_REJECTED,
             "Message %s of template '%s' was stored for %s '%s', but this instance has delivered it to '%s'. Instances with the same"
                     + " spring.application.name and database deliver each other's messages.",
             "Unless you are migrating the broker, connect them to the same one, or give them different names or databases.%s"),
@@ -46,7 +50,8 @@ public enum MessageProblem implements Problem {
      * A template has a subclass, post-processor or expression of its own. Transactional messages are not sent through the template, so they
      * skip that logic.
      */
-    CUSTOMIZATION_SKIPPED(WARN,
+    CUSTOMIZATION_SKIPPED(
+            WARN,
             "Transactional messages take their settings from template '%s', but are not sent through it, so they skip %s.",
             "If they need that logic, move it to %s. Otherwise, name a template without it with withTemplate()"),
 
@@ -54,7 +59,8 @@ public enum MessageProblem implements Problem {
      * Messages are ordered, but the Kafka producer has a partitioner that ignores keys, or no idempotence, or the RocketMQ template selects
      * queues at random. The messages of a key can lose their order.
      */
-    ORDER_NOT_KEPT(WARN,
+    ORDER_NOT_KEPT(
+            WARN,
             "distlock.txn.messages.ordered is true, but the messages of %s '%s' can lose their order, because %s %s.",
             "Remove that setting, or name a template without it with withTemplate()"),
 
@@ -62,7 +68,8 @@ public enum MessageProblem implements Problem {
      * A RocketMQ producer has a {@code SendMessageHook} of the application. It runs when the message is delivered, on another thread and
      * possibly on another instance, so it does not see the sender's tenant, user or other thread-locals.
      */
-    HOOK_WITHOUT_CONTEXT(WARN,
+    HOOK_WITHOUT_CONTEXT(
+            WARN,
             "The producer of RocketMQTemplate '%s' has the send hooks %s. For transactional messages they run in the background, without"
                     + " the thread-locals of the sender.",
             "If they copy a tenant or another such value into the message, add it with withHeader()"),
@@ -79,7 +86,8 @@ public enum MessageProblem implements Problem {
      * RabbitMQ returned a message with an {@code x-delay} header as unroutable, as a delayed exchange does for every message. It counts as
      * delivered, and is lost if the exchange is not a delayed one.
      */
-    DELAYED_UNROUTABLE(NEVER_REJECTED,
+    DELAYED_UNROUTABLE(
+            NEVER_REJECTED,
             "Exchange '%s' has returned a message with an x-delay header and routing key '%s' as unroutable. Such messages count as"
                     + " delivered, because a delayed exchange returns all of them.",
             "If it is one, send them with withMandatory(false). Otherwise they are lost: bind a queue, or remove the header"),
@@ -88,13 +96,15 @@ public enum MessageProblem implements Problem {
      * An ordered message is sent under a transaction manager that is not a bean. Its place in the order is fixed when it is sent, and not at
      * the commit.
      */
-    UNOBSERVED_MANAGER(WARN,
+    UNOBSERVED_MANAGER(
+            WARN,
             "A message was sent in a transaction whose manager is not a bean, so its place in the order is fixed when it is sent, and not"
                     + " at the commit.",
             "Send it after the locks are acquired, or declare the manager as a bean"),
 
     /** A message is sent in a local transaction of another database than the one that stores messages. They cannot commit together. */
-    OTHER_DATABASE(ALWAYS_REJECTED,
+    OTHER_DATABASE(
+            ALWAYS_REJECTED,
             "The local transaction works in %s, but messages are stored in %s, so they cannot commit together.",
             "Send it in a @DistributedTransaction method, which commits both databases with joined connections or JTA, or set"
                     + " distlock.txn.messages.data-source to this database"),

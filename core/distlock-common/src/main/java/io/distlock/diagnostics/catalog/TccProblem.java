@@ -12,7 +12,8 @@ import io.distlock.diagnostics.Problem;
 /** TCC. */
 public enum TccProblem implements Problem {
     /** A try with the fence {@code INTENT} writes in its caller's transaction. A rollback undoes those writes, and then calls cancel. */
-    JOINED_WRITES(NEVER_REJECTED,
+    JOINED_WRITES(
+            NEVER_REJECTED,
             "@Try method %s.%s has the fence INTENT and writes in its caller's transaction. A rollback undoes those writes, and then calls"
                     + " cancel.",
             "If cancel relies on them, write with propagation REQUIRES_NEW, or use the fence LOCAL_TX."),
@@ -21,7 +22,8 @@ public enum TccProblem implements Problem {
      * A try calls a listed service, whose writes join the distributed transaction. A rollback undoes them and then calls cancel, and confirm
      * can run before they are visible.
      */
-    REMOTE_WRITES(WARN,
+    REMOTE_WRITES(
+            WARN,
             "@Try method %s calls service '%s', whose writes join the distributed transaction. A rollback undoes them and then calls"
                     + " cancel, and confirm can run before they are visible.",
             "If confirm or cancel relies on them, use the fence INTENT and make the call with @DistributedTransaction(propagation ="
@@ -31,7 +33,8 @@ public enum TccProblem implements Problem {
      * A generated client, such as a Dubbo reference, Feign client or HTTP interface, inherits the TCC annotations of its interface. If the
      * called service is a participant too, each confirm and cancel runs twice.
      */
-    STUB_PARTICIPANT(WARN,
+    STUB_PARTICIPANT(
+            WARN,
             "Bean '%s' is a generated proxy that inherits @TccParticipant from %s. If it calls a service that is a participant too, each"
                     + " confirm and cancel runs twice.",
             "In that case, let open transactions finish, and move the TCC annotations from the interface to that service's class."),
@@ -39,7 +42,8 @@ public enum TccProblem implements Problem {
      * Under JTA, a try with the fence {@code LOCAL_TX} calls a listed service. The call commits with the try, and remains if the distributed
      * transaction rolls back.
      */
-    CALL_COMMITS_WITH_TRY(WARN,
+    CALL_COMMITS_WITH_TRY(
+            WARN,
             "@Try method %s calls service '%s' in its own JTA transaction. The call commits when the try returns, and remains if the"
                     + " distributed transaction rolls back.",
             "Unless cancel undoes the call, make it outside the try."),
@@ -48,7 +52,8 @@ public enum TccProblem implements Problem {
      * A try fails after it has called another try or a listed service, and the transaction can continue. Those branches commit with it, and
      * a retry adds them again.
      */
-    BRANCHES_OF_FAILED_TRY(WARN,
+    BRANCHES_OF_FAILED_TRY(
+            WARN,
             "@Try method %s has failed after it called another try or a listed service. Those branches remain in the transaction, and a"
                     + " retry adds them again.",
             "Make those calls outside the try."),
@@ -57,7 +62,8 @@ public enum TccProblem implements Problem {
      * A try, confirm or cancel with the fence {@code LOCAL_TX} suspends the transaction of its branch record. After a failure, a confirm or
      * cancel can take effect twice, and a try can remain without a cancel.
      */
-    SEPARATE_TRANSACTION(WARN,
+    SEPARATE_TRANSACTION(
+            WARN,
             "%s.%s has the propagation %s, so its work commits separately from its branch record. After a failure, a confirm or cancel"
                     + " can take effect twice, and a try can remain without a cancel.",
             "Remove the propagation: the method already runs in a transaction of its own."),
@@ -66,13 +72,15 @@ public enum TccProblem implements Problem {
      * A try registers an after-commit callback, or publishes a transactional event. It runs at the try's local commit, even if the transaction
      * later rolls back.
      */
-    CALLBACK_IN_TRY(REJECTED,
+    CALLBACK_IN_TRY(
+            REJECTED,
             "@Try method %s.%s registered the transaction callback %s. The callback sees the local commit of the try, even if the"
                     + " distributed transaction later rolls back.",
             "Publish the event or register the callback in the @Confirm or @Cancel method, or use TransactionalMessages."),
 
     /** A retried try belongs to a bean whose proxy is frozen, opaque or wrapped. Each attempt can be a new branch with another idempotency key. */
-    RETRY_AS_NEW_BRANCH(WARN,
+    RETRY_AS_NEW_BRANCH(
+            WARN,
             "Each retry of a @Try method of %s can be a new branch with another idempotency key, because the bean's proxy is frozen,"
                     + " opaque or wrapped in another one.",
             "Retry inside the method instead"),
@@ -83,12 +91,14 @@ public enum TccProblem implements Problem {
      *
      * <p>On a try, use Spring's {@code @Retryable} or retry in the caller. Remove it from confirm and cancel, which are retried anyway.
      */
-    RETRY_IN_ONE_TRANSACTION(WARN,
+    RETRY_IN_ONE_TRANSACTION(
+            WARN,
             "The retries of %s.%s run in one local transaction, so the writes of a failed attempt are not rolled back before the next.",
             "%s"),
 
     /** The database has open branches of a participant that the application no longer has, or messages of its former name. They stay open. */
-    UNKNOWN_PARTICIPANT(NEVER_REJECTED,
+    UNKNOWN_PARTICIPANT(
+            NEVER_REJECTED,
             "%s open branches wait for participant '%s', which this application does not have: they remain open unless another application"
                     + " uses the same table.",
             "If its method, class or application has another name now, add the old one until they have ended"),
@@ -97,7 +107,8 @@ public enum TccProblem implements Problem {
      * A try is routed to another schema than its confirm and cancel, and there is no {@code DatabaseRouting} bean. Phase two can use the wrong
      * schema.
      */
-    OTHER_SCHEMA(WARN,
+    OTHER_SCHEMA(
+            WARN,
             "A participant works in %s, but its confirm and cancel run in %s.",
             "Unless they select the schema themselves, create table %s in each schema. %s"),
 
@@ -107,7 +118,8 @@ public enum TccProblem implements Problem {
      * <p>Define a {@code DatabaseRouting} bean, or name a transaction manager with one database in
      * {@code distlock.txn.tcc.transaction-manager}.
      */
-    OTHER_DATABASE(ALWAYS_REJECTED,
+    OTHER_DATABASE(
+            ALWAYS_REJECTED,
             "A participant cannot work in another database than its confirm and cancel: this thread is routed to %s, theirs to %s. %s",
             ""),
 
@@ -115,7 +127,8 @@ public enum TccProblem implements Problem {
      * Two {@code DatabaseRouting} keys select different schemas, but share one branch table. Another instance can confirm or cancel in the
      * wrong schema.
      */
-    SHARED_BRANCH_TABLE(WARN,
+    SHARED_BRANCH_TABLE(
+            WARN,
             "The DatabaseRouting keys '%s' and '%s' share one branch table in %s, so another instance can confirm or cancel in the wrong"
                     + " schema.",
             "Create table %s in each schema"),
@@ -124,13 +137,15 @@ public enum TccProblem implements Problem {
      * A try works in a database that {@code DatabaseRouting.all()} does not list. A rollback can skip its cancel, and a commit can stay
      * pending.
      */
-    UNLISTED_DATABASE(WARN,
+    UNLISTED_DATABASE(
+            WARN,
             "A try of %s works in database '%s', but DatabaseRouting.all() %s. Phase two and recovery search only the listed databases, so"
                     + " a rollback can skip the cancel and a commit can stay pending.",
             "Add the key to all() on every instance before its first try. If it is an alias, return the listed key from current()"),
 
     /** An argument of a try loses or changes data when it is stored as JSON. Confirm and cancel get another value. */
-    ARGUMENT_CHANGED(REJECTED,
+    ARGUMENT_CHANGED(
+            REJECTED,
             "Arguments of '%s' do not reach confirm and cancel unchanged: argument %s is lost or changed in JSON.",
             "Declare its exact type, pass it as a separate parameter, or make the field transient if it is not needed."),
 
@@ -138,22 +153,26 @@ public enum TccProblem implements Problem {
      * A try changes one of its arguments, as MyBatis and JPA do when they set a generated ID. Arguments are recorded before the try, so
      * confirm and cancel get the former value, and may update no row.
      */
-    TRY_CHANGES_ARGUMENT(WARN,
+    TRY_CHANGES_ARGUMENT(
+            WARN,
             "The try of '%s' changes its argument '%s', but confirm and cancel get it as it was before.",
             "If they need a value such as a generated ID, return it from the try, and add an Optional of it to the parameters of both."),
 
     /** The class of an argument has lost or renamed a field since the try. Confirm or cancel runs without its value. */
-    FIELD_REMOVED(NEVER_REJECTED,
+    FIELD_REMOVED(
+            NEVER_REJECTED,
             "Branch %s has recorded fields that its argument classes no longer read: %s. Confirm or cancel runs without them.",
             "Check the result, and add @JsonAlias to a renamed field."),
 
     /** A try, confirm or cancel caught an SQL error and continued, but PostgreSQL has aborted its transaction. The step fails. */
-    IGNORED_SQL_ERROR(ALWAYS_REJECTED,
+    IGNORED_SQL_ERROR(
+            ALWAYS_REJECTED,
             "The method of branch %s has ignored a SQL error, after which PostgreSQL can only roll back.",
             "Let the exception propagate, or run that statement under a savepoint"),
 
     /** The arguments of a try exceed {@code distlock.txn.tcc.arguments-length-max}. They cannot be stored, so the try does not run. */
-    ARGUMENTS_TOO_LARGE(ALWAYS_REJECTED,
+    ARGUMENTS_TOO_LARGE(
+            ALWAYS_REJECTED,
             "Arguments of '%s' have more than %s characters of JSON, which is the limit:",
             "pass a key instead of the data");
 

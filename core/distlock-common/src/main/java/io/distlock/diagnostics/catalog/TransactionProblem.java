@@ -18,7 +18,8 @@ public enum TransactionProblem implements Problem {
      * <p>The check reads the application's packages and the classes of its beans. It misses other classes, such as a static helper of a common
      * module, and native images.
      */
-    OTHER_LOCK_LIBRARY(WARN,
+    OTHER_LOCK_LIBRARY(
+            WARN,
             "This service writes in distributed transactions, and has beans of another lock library: %s. Such a lock is released before"
                     + " the changes commit, so its next holder can read old rows and overwrite an update.",
             "Where it protects database changes, use @DistributedLock, which is held until the outcome."),
@@ -27,7 +28,8 @@ public enum TransactionProblem implements Problem {
      * The application has {@code @DistributedTransaction} methods, but no services, JTA, participants or messages. If they call other
      * services, those calls stay after a rollback.
      */
-    NOTHING_TO_COORDINATE(WARN,
+    NOTHING_TO_COORDINATE(
+            WARN,
             "The application has @DistributedTransaction methods, but nothing to coordinate besides one local database. A rollback does"
                     + " not undo calls to other services.",
             "If it calls any, set distlock.txn.services and distlock.txn.secret, and check their indentation and profile. Otherwise,"
@@ -37,7 +39,8 @@ public enum TransactionProblem implements Problem {
      * {@code txn.services} is set outside {@code distlock} or too deep inside it, or {@code services} outside {@code txn}, usually by wrong
      * indentation. It has no effect, so calls to other services stay after a rollback.
      */
-    MISPLACED_SERVICES(REJECTED,
+    MISPLACED_SERVICES(
+            REJECTED,
             "%s is set, but distlock.txn.services is not, so a rollback does not undo calls to other services.",
             "Move the section 'txn' directly below 'distlock', and 'services' below 'txn'."),
 
@@ -45,7 +48,8 @@ public enum TransactionProblem implements Problem {
      * As {@code txn.misplaced-services}, but the list may have another purpose. It is an environment variable or a system property, is
      * under another prefix than Spring Boot's without a {@code secret} next to it, a placeholder reads it, or {@code distlock.txn.http.enabled} is set.
      */
-    UNUSED_SERVICES(WARN,
+    UNUSED_SERVICES(
+            WARN,
             "%s is set, but distlock.txn.services is not, so distlock does not use that list.",
             "If those services take part in transactions, list them in distlock.txn.services."),
 
@@ -54,7 +58,8 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Remove the property, except in tests that need no transactions.
      */
-    DISABLED(WARN,
+    DISABLED(
+            WARN,
             "distlock.txn.enabled is false: methods with @DistributedTransaction run without their transactions",
             ""),
 
@@ -63,7 +68,8 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Use a JDBC, ZooKeeper or Paxos log outside tests.
      */
-    MEMORY_LOG(NEVER_REJECTED,
+    MEMORY_LOG(
+            NEVER_REJECTED,
             "Decisions of distributed transactions are kept in memory: a crash leaves prepared branches in doubt",
             ""),
 
@@ -73,14 +79,14 @@ public enum TransactionProblem implements Problem {
      * <p>If the test's {@code application.yml} hides the main one, repeat {@code distlock.txn.services} there too. To accept the warning, add
      * its ID to {@code distlock.diagnostics.ignore}.
      */
-    TEST_DEFAULTS(NEVER_REJECTED,
+    TEST_DEFAULTS(
+            NEVER_REJECTED,
             "In this test, transactions are neither propagated to other services nor accepted from them.",
             "Set distlock.txn.secret to test with real services."),
 
     /** The {@code businessKey} expression fails for the arguments of a call. The transaction runs, but cannot be found by its key. */
-    BUSINESS_KEY_FAILED(WARN,
-            "%s runs without a business key: %s.",
-            "Use ?. in businessKey for values that can be null"),
+    BUSINESS_KEY_FAILED(
+            WARN, "%s runs without a business key: %s.", "Use ?. in businessKey for values that can be null"),
 
     /**
      * A writing Spring transaction, an annotated method or {@code run} starts under a transaction that the application has bound with
@@ -88,7 +94,8 @@ public enum TransactionProblem implements Problem {
      *
      * <p>SQL outside a Spring transaction, a Spring transaction that was open before {@code bind}, and locks are not detected.
      */
-    MANUAL_BINDING(NEVER_REJECTED,
+    MANUAL_BINDING(
+            NEVER_REJECTED,
             "Transaction '%s' does not join transaction '%s', which was bound with TransactionCoordinator.bind. Its writes stay if that"
                     + " transaction rolls back.",
             "Replace begin and bind with TransactionCoordinator.run. If a participant stores its own state in this transaction, use the"
@@ -98,7 +105,8 @@ public enum TransactionProblem implements Problem {
      * A transaction from {@code TransactionCoordinator.begin} is still open at its deadline. It can only roll back, but its tries and
      * prepared branches can keep their reservations and locks until the application ends it.
      */
-    NOT_ENDED(NEVER_REJECTED,
+    NOT_ENDED(
+            NEVER_REJECTED,
             "Transaction '%s' (%s) from TransactionCoordinator.begin is still open after its deadline, and its branches keep their"
                     + " reservations and locks.",
             "Call commit() or rollback() on every path, or use TransactionCoordinator.run. If the work is only slow, raise the timeout of"
@@ -111,7 +119,8 @@ public enum TransactionProblem implements Problem {
      * <p>If the initiator rejects this problem, the transaction rolls back, and the caller still gets the method's exception. The rules of
      * {@code @Transactional} do not exempt a method.
      */
-    COMMITTED_DESPITE_EXCEPTION(WARN,
+    COMMITTED_DESPITE_EXCEPTION(
+            WARN,
             "%s threw %s, and its distributed transaction committed, because checked exceptions do not roll back by default.",
             "Set rollbackFor = Exception.class, or noRollbackFor if this is intended",
             "%s threw the checked exception %s, and its @DistributedTransaction has no rollback rules, so it rolls back instead of committing."),
@@ -124,7 +133,8 @@ public enum TransactionProblem implements Problem {
      * A fallback on a handler without {@code @DistributedTransaction} is not detected. The fallback's own writes count too, and so does
      * every writable {@code @Transactional} method in the local mode.
      */
-    HIDDEN_EXCEPTION(WARN,
+    HIDDEN_EXCEPTION(
+            WARN,
             "%s threw %s, but a fallback or other advice on that method returned a result instead. The exception therefore does not roll back"
                     + " the writes of its distributed transaction.",
             "Move the fallback to a method of another bean that calls this one. If the writes should commit, list the exception in"
@@ -140,7 +150,8 @@ public enum TransactionProblem implements Problem {
      * counts as a write. Three losses go undetected: an after-commit callback, a JPA change outside {@code @Transactional}, and, in the local
      * mode, a fallback's SQL outside {@code @Transactional}. A certain loss is rejected as {@code txn.lost-write}.
      */
-    WRITE_AFTER_ROLLBACK(WARN,
+    WRITE_AFTER_ROLLBACK(
+            WARN,
             "%s returned a result, but the writes of a retry, fallback or other advice on it are lost: its distributed transaction was already"
                     + " marked for rollback.",
             "Move that advice to a method of another bean that calls this one."
@@ -154,7 +165,8 @@ public enum TransactionProblem implements Problem {
      * writes are not certain, as with a stored routine or in the local mode, only warns. The audit row of an aspect counts like that of a fallback;
      * write it with {@code REQUIRES_NEW}.
      */
-    LOST_WRITE(REJECTED,
+    LOST_WRITE(
+            REJECTED,
             "The writes of a %s on %s are lost. Its distributed transaction cannot commit, because %s.",
             "Move that advice to a method of another bean that calls this one, or let a fallback write with REQUIRES_NEW."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -165,7 +177,8 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Ignore this problem if the retry skips what it has saved. In the local mode, every writable {@code @Transactional} method counts as a write.
      */
-    FAILED_ATTEMPT_COMMITS(WARN,
+    FAILED_ATTEMPT_COMMITS(
+            WARN,
             "%s threw %s and was retried in the same distributed transaction. The work of the failed attempt commits too, so it can be stored twice.",
             "Let that exception roll back, and add @Transactional with joined connections, or move the retry to a caller in another bean."
                     + " A retry there must exclude TransactionInDoubtException, unless this method is @Idempotent."),
@@ -178,7 +191,8 @@ public enum TransactionProblem implements Problem {
      * An annotation with a {@code predicate} is not checked, and neither is a retry on a caller. Spring also matches causes, so
      * including {@code SQLException} or {@code IOException} can retry an unknown outcome without this warning.
      */
-    RETRY_IN_DOUBT(WARN,
+    RETRY_IN_DOUBT(
+            WARN,
             "@Retryable on %s also retries a transaction whose outcome is unknown, so its work can commit twice.",
             "List %s in excludes, or make the method @Idempotent."),
 
@@ -189,13 +203,15 @@ public enum TransactionProblem implements Problem {
      * <p>A retry that skips only some statements, messages or calls to one service is not detected. After open-in-view has loaded entities, this
      * problem is never rejected, and an update that matched no row also causes it.
      */
-    RETRY_SKIPS_WORK(WARN,
+    RETRY_SKIPS_WORK(
+            WARN,
             "A retry of %s has not repeated work that was rolled back with an earlier attempt: %s.",
             "Let each attempt do all the work, and reload every entity that it changes, because a rollback detaches them."
                     + " Ignore this problem if the retry no longer needs that work."),
 
     /** An annotated method returns a future that is not complete. Its transaction rolls back, but the work on other threads is not undone. */
-    INCOMPLETE_FUTURE(ALWAYS_REJECTED,
+    INCOMPLETE_FUTURE(
+            ALWAYS_REJECTED,
             "%s returned a future that is not complete, so its distributed transaction rolls back. Work on other threads is not undone.",
             "Do the work in the method, and return CompletableFuture.completedFuture(result)"),
 
@@ -203,7 +219,8 @@ public enum TransactionProblem implements Problem {
      * Code catches the core's {@code TransactionInDoubtException} around a direct call of an annotated method, which throws Spring's. The
      * catch block never runs. Indirect calls, exception handlers and retry settings are not checked.
      */
-    WRONG_IN_DOUBT_EXCEPTION(REJECTED,
+    WRONG_IN_DOUBT_EXCEPTION(
+            REJECTED,
             "%s.%s catches %s, but @DistributedTransaction methods throw %s.",
             "Change the import, or use InDoubtFailure.find(exception), which recognizes both."),
 
@@ -216,7 +233,8 @@ public enum TransactionProblem implements Problem {
      * callback after a commit, it only warns. So it does in a {@code @Transactional} test: set {@code distlock.txn.services} if the application does, or use
      * {@code @AutoConfigureTestTransactions}.
      */
-    INSIDE_LOCAL_TRANSACTION(REJECTED,
+    INSIDE_LOCAL_TRANSACTION(
+            REJECTED,
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
@@ -227,13 +245,15 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Put {@code @DistributedTransaction} on the outer method. If they are meant to be independent, as in Spring Batch, ignore this problem.
      */
-    NEW_INSIDE_LOCAL_TRANSACTION(WARN,
+    NEW_INSIDE_LOCAL_TRANSACTION(
+            WARN,
             "Distributed transaction '%s' begins inside of a local transaction, which stays apart from it: neither sees the changes of the"
                     + " other, each needs a connection, and they deadlock if both change one row.",
             "%s"),
 
     /** A method names another decision log than the transaction that it would join. It cannot join. */
-    OTHER_DECISION_LOG(ALWAYS_REJECTED,
+    OTHER_DECISION_LOG(
+            ALWAYS_REJECTED,
             "'%s' asks for decision log '%s', but would join transaction '%s' (%s), whose log is '%s';",
             "give both the same log, or use REQUIRES_NEW"),
 
@@ -242,7 +262,8 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Use {@code REQUIRED}, or {@code REQUIRES_NEW} if the work may commit independently.
      */
-    NESTED(ALWAYS_REJECTED,
+    NESTED(
+            ALWAYS_REJECTED,
             "A distributed transaction cannot be nested: a prepared branch cannot be undone in part",
             ""),
 
@@ -250,7 +271,8 @@ public enum TransactionProblem implements Problem {
      * A transaction callback uses a {@code ThreadLocal}. It runs after the outcome, possibly on another thread, so it can miss the value or
      * leave it behind.
      */
-    CALLBACK_THREAD_LOCAL(WARN,
+    CALLBACK_THREAD_LOCAL(
+            WARN,
             "The transaction callback %s uses the ThreadLocal %s.%s, but runs after the outcome of the distributed transaction, possibly"
                     + " on another thread. It can miss that value, or leave it on the first thread.",
             "Pass the value in the callback or its event, and clean up the thread in beforeCompletion."),
@@ -261,14 +283,16 @@ public enum TransactionProblem implements Problem {
      * <p>On MySQL and MariaDB, a statement also locks the rows and gaps that it scans, so calls for different rows can block each other. Add
      * an index, or use {@code READ COMMITTED}.
      */
-    LOCK_WAIT_TIMEOUT(NEVER_REJECTED,
+    LOCK_WAIT_TIMEOUT(
+            NEVER_REJECTED,
             "Transaction %s timed out waiting for a row lock; its limit is %s ms.",
             "If the row is in high demand, shorten the transactions or raise distlock.txn.lock-wait in the service that owns the row. If"
                     + " transactions wait for each other, make them call services and update rows in the same order. A longer limit does not help if"
                     + " the holder is a branch in doubt, which the endpoint 'transactions' lists, or waits for a connection of an exhausted pool.%s"),
 
     /** A transaction uses its connection after its timeout. It has rolled back, so that its locks are released. */
-    CONNECTION_CUT_OFF(ALWAYS_REJECTED,
+    CONNECTION_CUT_OFF(
+            ALWAYS_REJECTED,
             "Connection of %s was cut off: %s.",
             "Set the timeout of its annotation, or distlock.txn.timeout"),
 
@@ -276,7 +300,8 @@ public enum TransactionProblem implements Problem {
      * The application sends {@code COMMIT} or {@code ROLLBACK} to PostgreSQL inside a distributed transaction. What it has committed remains,
      * and the rest rolls back.
      */
-    ENDED_BY_APPLICATION(ALWAYS_REJECTED,
+    ENDED_BY_APPLICATION(
+            ALWAYS_REJECTED,
             "The work has ended its transaction itself with a COMMIT or ROLLBACK statement or through the driver: changes committed that"
                     + " way remain, and the rest rolls back.",
             "Let the distributed transaction complete it"),
@@ -286,12 +311,12 @@ public enum TransactionProblem implements Problem {
      *
      * <p>Let the exception propagate, or run that statement under a savepoint.
      */
-    IGNORED_SQL_ERROR(ALWAYS_REJECTED,
-            "The database aborted the transaction after an error that the application ignored",
-            ""),
+    IGNORED_SQL_ERROR(
+            ALWAYS_REJECTED, "The database aborted the transaction after an error that the application ignored", ""),
 
     /** A transaction has reached the limit of branches. The next participant or call is rejected. */
-    TOO_MANY_BRANCHES(ALWAYS_REJECTED,
+    TOO_MANY_BRANCHES(
+            ALWAYS_REJECTED,
             "%s has %s branches already, which is the limit.",
             "Each @Try call is a branch, and so is each remote call that wrote, failed or is in progress: pass a list to one call instead"
                     + " of calling once per item"),
@@ -300,7 +325,8 @@ public enum TransactionProblem implements Problem {
      * An {@code EntityManager} is used in a distributed transaction, but in no local one. Its changes would be lost, so the transaction rolls
      * back.
      */
-    ENTITY_MANAGER_OUTSIDE_TRANSACTION(ALWAYS_REJECTED,
+    ENTITY_MANAGER_OUTSIDE_TRANSACTION(
+            ALWAYS_REJECTED,
             "An EntityManager was used in transaction '%s' outside of a local transaction, so what it changed would be lost;",
             "move it into a method with @Transactional, also where it only reads");
 

@@ -4,7 +4,6 @@ import io.distlock.lock.autoconfigure.DistlockAutoConfiguration;
 import io.distlock.lock.autoconfigure.DistlockProperties;
 import io.distlock.lock.autoconfigure.LockEngines;
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.zookeeper.ZooKeeperRuntimeHints;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.ZooKeeper;

@@ -1,8 +1,5 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
-import org.springframework.beans.factory.ListableBeanFactory;
-import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.LockProblem;
@@ -13,10 +10,13 @@ import io.distlock.lock.zookeeper.ZooKeeperLockStore;
 import io.distlock.lock.zookeeper.ZooKeeperLockStoreOptions;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.UnresolvedPlaceholders;
+import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
+import org.springframework.beans.factory.ListableBeanFactory;
 
 /** Makes stores on the client of the application, or on a client of their own that lives as long as the store. Thread-safe. */
 final class ZooKeeperLockStoreFactory implements LockStoreFactory {
@@ -39,7 +39,7 @@ final class ZooKeeperLockStoreFactory implements LockStoreFactory {
         this.details = details;
         this.clients = clients;
         this.beans = beans;
-this.problems = ApplicationProblems.of(beans);
+        this.problems = ApplicationProblems.of(beans);
     }
 
     @Override
@@ -62,8 +62,10 @@ this.problems = ApplicationProblems.of(beans);
         options();
         if (clients.chosen().isEmpty()) {
             requireServers();
-        } else if (!String.join("", properties.connectString()).isBlank() && !PropertyEntry.isReferencedIn(beans, "distlock.zookeeper.connect-string")) {
-            problems.reportAtStartup(LockProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
+        } else if (!String.join("", properties.connectString()).isBlank()
+                && !PropertyEntry.isReferencedIn(beans, "distlock.zookeeper.connect-string")) {
+            problems.reportAtStartup(
+                    LockProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
         }
     }
 

@@ -1,9 +1,6 @@
 package io.distlock.lock.autoconfigure.zookeeper;
 
-import org.springframework.beans.factory.annotation.Value;
-import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.LockProblem;
@@ -23,12 +20,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** Without a server: which store and which client are chosen, and what is refused. */
@@ -226,12 +225,18 @@ class DistlockZooKeeperAutoConfigurationTests {
 
     @Test
     void connectStringBesideAClientFailsStartup() {
-        two.withPropertyValues(SERVERS).run(context -> assertThat(context).getFailure().rootCause().hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
+        two.withPropertyValues(SERVERS).run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll(LockProblem.UNUSED_CONNECT_STRING.tag(), "'one'"));
     }
 
     @Test
     void clientCanBeBuiltFromTheConnectString() {
-        runner.withPropertyValues(SERVERS).withUserConfiguration(ClientFromProperty.class).run(context -> assertThat(context.getBean(LockEngines.class).engine("")).isNotNull());
+        runner.withPropertyValues(SERVERS)
+                .withUserConfiguration(ClientFromProperty.class)
+                .run(context -> assertThat(context.getBean(LockEngines.class).engine(""))
+                        .isNotNull());
     }
 
     static class ClientFromProperty {

@@ -63,8 +63,8 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
         report(
                 candidates.stream()
                         .filter(candidate -> !candidate.isIn(known) && candidate.isMeantFor(known))
-                        .filter(candidate ->
-                                !candidate.entry().isEmpty() && !candidate.entry().isReferencedIn(environment))
+                        .filter(candidate -> !candidate.entry().isEmpty()
+                                && !candidate.entry().isReferencedIn(environment))
                         .toList(),
                 known,
                 beans);

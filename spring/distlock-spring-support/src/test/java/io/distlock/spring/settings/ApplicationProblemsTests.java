@@ -1,7 +1,5 @@
 package io.distlock.spring.settings;
 
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.aot.hint.RuntimeHints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -25,10 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Problems are looked up by ID, because reporting one here does not show that its check works. */
@@ -175,7 +175,8 @@ class ApplicationProblemsTests {
     @Test
     void rejectedSettingFailsAheadOfTimeProcessing() {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-            TestPropertyValues.of("distlock.diagnostics.reject=config.unknown-problem,lock.missing").applyTo(context);
+            TestPropertyValues.of("distlock.diagnostics.reject=config.unknown-problem,lock.missing")
+                    .applyTo(context);
             context.register(DiagnosticsConfiguration.class);
             context.refreshForAotProcessing(new RuntimeHints());
 

@@ -1,16 +1,14 @@
 package io.distlock.txn.autoconfigure;
 
-import io.distlock.spring.settings.NearestName;
-import java.util.List;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.spring.settings.NearestName;
 import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.spring.settings.ValueBindHandler;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Reports a list of services under another name than {@code distlock.txn.services}, for an application that has not set that property. */
@@ -22,7 +20,10 @@ record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactor
     void check(Problems problems) {
         PropertyEntry.allOf(environment).forEach(entry -> {
             Matcher list = SERVICES.matcher(entry.name());
-            if (list.matches() && !entry.isEmpty() && !entry.name().startsWith("logging.level.") && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {
+            if (list.matches()
+                    && !entry.isEmpty()
+                    && !entry.name().startsWith("logging.level.")
+                    && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {
                 problems.reportAtStartup(
                         isMisplaced(entry) ? TransactionProblem.MISPLACED_SERVICES : TransactionProblem.UNUSED_SERVICES,
                         list.group(1));
@@ -35,7 +36,8 @@ record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactor
         return !entry.isOfProcess()
                 && ValueBindHandler.booleanOf(environment, "distlock.txn.http.enabled")
                         .isEmpty()
-                && entry.name().contains(".") && isMeantForDistlock(entry.name())
+                && entry.name().contains(".")
+                && isMeantForDistlock(entry.name())
                 && !entry.isReferencedIn(environment)
                 && !PropertyEntry.isReferencedIn(beans, entry.name());
     }

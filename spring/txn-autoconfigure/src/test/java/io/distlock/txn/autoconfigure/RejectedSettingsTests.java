@@ -18,8 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -77,7 +75,9 @@ class RejectedSettingsTests {
 
     @Test
     void listWithASecretIsRejectedUnderAnyPrefix() {
-        runner.withPropertyValues("feign." + OWN_LIST, "feign.txn.secret=x").run(context -> assertThat(context).getFailure().hasStackTraceContaining(TransactionProblem.MISPLACED_SERVICES.tag()));
+        runner.withPropertyValues("feign." + OWN_LIST, "feign.txn.secret=x").run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(TransactionProblem.MISPLACED_SERVICES.tag()));
     }
 
     @ParameterizedTest

@@ -28,10 +28,7 @@ class AloneAndAsBranchIT extends AloneAndAsBranchContract {
     static void startWithJta() {
         start();
         tccOnly = cluster.start(
-                "stock",
-                StockService.class,
-                "spring.jpa.open-in-view=true",
-                "distlock.txn.xa.enabled=false");
+                "stock", StockService.class, "spring.jpa.open-in-view=true", "distlock.txn.xa.enabled=false");
     }
 
     @ParameterizedTest

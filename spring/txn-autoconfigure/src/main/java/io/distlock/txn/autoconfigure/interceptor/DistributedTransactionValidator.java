@@ -1,12 +1,10 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
-import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.diagnostics.Problems;
 import io.distlock.spring.KotlinResults;
 import io.distlock.spring.LaterBeans;
 import io.distlock.spring.proxy.ProxyBypassCheck;
+import io.distlock.spring.settings.ValueBindHandler;
 import io.distlock.txn.autoconfigure.manager.DistributedTransactionAttribute;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -24,8 +22,10 @@ import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -57,7 +57,10 @@ public final class DistributedTransactionValidator
     public void setBeanFactory(BeanFactory factory) {
         if (factory instanceof ConfigurableListableBeanFactory all) {
             beans = all;
-            boolean isJta = ValueBindHandler.booleanOf(all.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class), "distlock.txn.xa.enabled").orElse(false);
+            boolean isJta = ValueBindHandler.booleanOf(
+                            all.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class),
+                            "distlock.txn.xa.enabled")
+                    .orElse(false);
             bypasses = new ProxyBypassCheck(new TransactionAnnotation(isJta), all, problems);
         }
     }

@@ -1,11 +1,9 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_MANDATORY;
-import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
-import org.springframework.transaction.interceptor.TransactionAttributeSource;
-import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.proxy.ComposedAnnotations;
 import io.distlock.spring.proxy.Findings;
@@ -22,6 +20,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.ReflectionUtils;
 
 /** Determines when a {@link DistributedTransaction} has no effect. Thread-safe. */
@@ -94,7 +95,9 @@ final class TransactionAnnotation implements ProxiedAnnotation {
 
     private boolean runsInJta(Method method, Class<?> type) {
         TransactionAttribute attribute = isJta ? transactional.getTransactionAttribute(method, type) : null;
-        return attribute != null && Set.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_MANDATORY).contains(attribute.getPropagationBehavior());
+        return attribute != null
+                && Set.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_MANDATORY)
+                        .contains(attribute.getPropagationBehavior());
     }
 
     private static boolean hasCallableMethod(Class<?> type) {

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.manager;
 
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DecisionLogException;
@@ -25,6 +24,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * Distributed transactions in the form of Spring's transaction managers: propagation, synchronizations, which come after the global
@@ -115,8 +115,11 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     protected Object doGetTransaction() {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
         boolean isInLocal = current == null && TransactionSynchronizationManager.isActualTransactionActive();
-        // A transaction that has ended stays active during afterCompletion, where after-commit listeners run, but without synchronization.
-        boolean isInWritingLocal = isInLocal && TransactionSynchronizationManager.isSynchronizationActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        // A transaction that has ended stays active during afterCompletion, where after-commit listeners run, but
+        // without synchronization.
+        boolean isInWritingLocal = isInLocal
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         return new TransactionObject(current, isInLocal, isInWritingLocal);
     }
 
@@ -171,8 +174,10 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     /** A rejection there would follow the commit, and lose the work of the callback. Spring offers no other way to recognize it. */
     private static boolean isInCallbackAfterCommit() {
-        return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame ->
-                frame.getClassName().equals(TransactionSynchronizationUtils.class.getName()) && frame.getMethodName().startsWith("invokeAfter")));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                                && frame.getMethodName().startsWith("invokeAfter")));
     }
 
     private String remedyInsideLocal(boolean isIntended) {

@@ -1,7 +1,5 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import org.springframework.core.ResolvableType;
-import java.util.Collections;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.spring.AnnotatedClasses;
 import io.distlock.spring.proxy.Findings;
@@ -14,9 +12,11 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;

@@ -1,7 +1,6 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
 import io.distlock.spring.BeanChoice;
-import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.spring.zookeeper.ZooKeeperRuntimeHints;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionEngines;

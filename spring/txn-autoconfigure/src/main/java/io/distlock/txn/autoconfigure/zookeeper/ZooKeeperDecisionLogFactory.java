@@ -1,13 +1,12 @@
 package io.distlock.txn.autoconfigure.zookeeper;
 
-import org.springframework.beans.factory.ListableBeanFactory;
-import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.ConfigProblem;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.spring.BeanChoice;
 import io.distlock.spring.UnresolvedPlaceholders;
+import io.distlock.spring.settings.ApplicationProblems;
+import io.distlock.spring.settings.PropertyEntry;
 import io.distlock.spring.zookeeper.CuratorJars;
 import io.distlock.spring.zookeeper.OwnZooKeeperClient;
 import io.distlock.spring.zookeeper.ZooKeeperClientBuilder;
@@ -18,6 +17,7 @@ import io.distlock.txn.log.zookeeper.ZooKeeperDecisionLogOptions;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apache.curator.framework.CuratorFramework;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Makes logs on the client of the application, or on a client of their own that lives as long as the log. Thread-safe. */
@@ -38,7 +38,7 @@ final class ZooKeeperDecisionLogFactory implements DecisionLogFactory {
         this.details = details;
         this.clients = clients;
         this.beans = beans;
-this.problems = ApplicationProblems.of(beans);
+        this.problems = ApplicationProblems.of(beans);
     }
 
     @Override
@@ -64,8 +64,10 @@ this.problems = ApplicationProblems.of(beans);
         if (clients.chosen().isEmpty()) {
             requireServers();
             CuratorJars.require();
-        } else if (!properties.servers().isEmpty() && !PropertyEntry.isReferencedIn(beans, "distlock.txn.log.zookeeper.connect-string")) {
-            problems.reportAtStartup(DatabaseProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
+        } else if (!properties.servers().isEmpty()
+                && !PropertyEntry.isReferencedIn(beans, "distlock.txn.log.zookeeper.connect-string")) {
+            problems.reportAtStartup(
+                    DatabaseProblem.UNUSED_CONNECT_STRING, clients.chosen().get());
         }
     }
 

@@ -87,18 +87,16 @@ class IdempotentStartupTests {
 
     @Test
     void selfInvocationFailsStartup() {
-        runner.withBean(SelfInvocation.class).run(context -> assertThat(context)
-                .getFailure()
-                .message()
-                .containsPattern("@Idempotent on .*SelfInvocation"));
+        runner.withBean(SelfInvocation.class)
+                .run(context ->
+                        assertThat(context).getFailure().message().containsPattern("@Idempotent on .*SelfInvocation"));
     }
 
     @Test
     void selfInvocationFromAnotherIdempotentMethodFailsStartup() {
-        runner.withBean(Batch.class).run(context -> assertThat(context)
-                .getFailure()
-                .message()
-                .containsPattern("@Idempotent on .*Batch.run"));
+        runner.withBean(Batch.class)
+                .run(context ->
+                        assertThat(context).getFailure().message().containsPattern("@Idempotent on .*Batch.run"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.interceptor;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.mockito.Mockito.mock;
@@ -25,6 +24,7 @@ import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -186,7 +186,7 @@ class IneffectiveAnnotationTests {
     void mocksAndDelegatesOfAParticipantPass() {
         runner.withConfiguration(tcc)
                 .withUserConfiguration(ReservingStock.class, StockController.class, StockRouter.class)
-.withBean("mock", Reservations.class, () -> mock(Reservations.class))
+                .withBean("mock", Reservations.class, () -> mock(Reservations.class))
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings()).isEmpty();

@@ -1,11 +1,5 @@
 package io.distlock.txn.autoconfigure.manager;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.IntConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,14 +16,18 @@ import io.distlock.txn.autoconfigure.jdbc.DistributedTransactionJdbcAutoConfigur
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.UUID;
+import java.util.function.IntConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
@@ -37,6 +35,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Uses of the transaction manager that it reports or rejects. */
@@ -132,28 +132,35 @@ class DistributedTransactionManagerTests {
     @ValueSource(strings = {"", ServiceDatabase.SERVICE})
     void callbacksAfterALocalCommitCanBeginATransaction(String services) {
         database.jdbc().execute("CREATE TABLE shipment (id INT)");
-        database.instance().withPropertyValues("distlock.txn.services=" + services).run(context -> {
-            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-            IntConsumer ship = id -> distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () ->
-                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(status ->
-                            new JdbcTemplate(context.getBean(DataSource.class)).update("INSERT INTO shipment VALUES (?)", id)));
+        database.instance()
+                .withPropertyValues("distlock.txn.services=" + services)
+                .run(context -> {
+                    TransactionTemplate own =
+                            new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                    own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+                    IntConsumer ship = id -> distributed(
+                            context, TransactionDefinition.PROPAGATION_REQUIRED, () -> new TransactionTemplate(
+                                            context.getBean(PlatformTransactionManager.class))
+                                    .executeWithoutResult(status -> new JdbcTemplate(context.getBean(DataSource.class))
+                                            .update("INSERT INTO shipment VALUES (?)", id)));
 
-            own.executeWithoutResult(order -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    ship.accept(1);
-                }
+                    own.executeWithoutResult(order ->
+                            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                                @Override
+                                public void afterCommit() {
+                                    ship.accept(1);
+                                }
 
-                @Override
-                public void afterCompletion(int status) {
-                    ship.accept(2);
-                    own.executeWithoutResult(listener -> ship.accept(3));
-                }
-            }));
-        });
+                                @Override
+                                public void afterCompletion(int status) {
+                                    ship.accept(2);
+                                    own.executeWithoutResult(listener -> ship.accept(3));
+                                }
+                            }));
+                });
 
-        assertThat(database.jdbc().queryForList("SELECT id FROM shipment", Integer.class)).containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(database.jdbc().queryForList("SELECT id FROM shipment", Integer.class))
+                .containsExactlyInAnyOrder(1, 2, 3);
     }
 
     private static void distributed(ApplicationContext context, int propagation, Runnable work) {

@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.tcc;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,6 +24,7 @@ import io.distlock.txn.tcc.Try;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
@@ -78,7 +78,8 @@ class TccStartTests {
     }
 
     private static Stream<Logger> loggers() {
-        return Stream.of("io.distlock.txn.autoconfigure", "io.distlock.problems").map(name -> (Logger) LoggerFactory.getLogger(name));
+        return Stream.of("io.distlock.txn.autoconfigure", "io.distlock.problems")
+                .map(name -> (Logger) LoggerFactory.getLogger(name));
     }
 
     @Test

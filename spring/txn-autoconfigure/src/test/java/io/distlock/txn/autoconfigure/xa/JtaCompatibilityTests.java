@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.diagnostics.catalog.AnnotationProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.mockito.AdditionalAnswers.delegatesTo;
@@ -8,6 +7,7 @@ import static org.mockito.Mockito.mock;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.DistributedTransaction;
@@ -209,7 +209,11 @@ class JtaCompatibilityTests {
     @Test
     void transactionalMethodCanCallItsOwnDistributedOneOnlyWithJta() {
         runner.withBean(CallsItself.class).run(context -> assertThat(context).hasNotFailed());
-        runner.withBean(CallsItself.class).withPropertyValues("distlock.txn.xa.enabled=false").run(context -> assertThat(context).getFailure().hasStackTraceContaining(AnnotationProblem.SELF_INVOCATION.tag()));
+        runner.withBean(CallsItself.class)
+                .withPropertyValues("distlock.txn.xa.enabled=false")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(AnnotationProblem.SELF_INVOCATION.tag()));
     }
 
     static class CallsItself {
