@@ -147,13 +147,16 @@ class IdempotentCallsIT {
 
         assertThat(rows("account", "entry", key)).isZero();
         initiator.setWork(() -> "local");
-        Cluster.inTransaction(SERVICES.get("stock"), () -> assertThat(initiator.placeIndependently(key)).isEqualTo("local"));
+        Cluster.inTransaction(SERVICES.get("stock"), () -> assertThat(initiator.placeIndependently(key))
+                .isEqualTo("local"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stock", "account"})
     void recordInsideATryIsRejected(String name) {
-        assertThatThrownBy(() -> Cluster.inTransaction(SERVICES.get(name), () -> SERVICES.get(name).getBean(Steps.class).enter(key)))
+        assertThatThrownBy(() -> Cluster.inTransaction(
+                        SERVICES.get(name),
+                        () -> SERVICES.get(name).getBean(Steps.class).enter(key)))
                 .hasMessageContainingAll(IdempotencyProblem.IN_TRY.tag(), "Service.enter'");
 
         assertThat(rows(name, "entry", key)).isZero();
