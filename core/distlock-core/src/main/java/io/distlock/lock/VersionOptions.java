@@ -52,10 +52,6 @@ public record VersionOptions(
         return new VersionOptions(waitTime, leaseTime, maxAttempts, backoff, workTime);
     }
 
-    public VersionOptions withWorkTime(Duration workTime) {
-        return new VersionOptions(waitTime, leaseTime, maxAttempts, backoff, workTime);
-    }
-
     private static void requireBetween(String what, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException("%s is %s, must be between %s and %s".formatted(what, value, min, max));

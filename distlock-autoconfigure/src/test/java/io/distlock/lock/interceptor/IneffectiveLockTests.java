@@ -76,6 +76,7 @@ class IneffectiveLockTests {
 
     static Stream<Arguments> certainMistakes() {
         return Stream.of(
+                arguments(MeetsCondition.class, AnnotationProblem.SELF_INVOCATION, "called from sometimes(),"),
                 arguments(Seeding.class, AnnotationProblem.ON_CALLBACK, "Seeding.seed()"),
                 arguments(LazySeeding.class, AnnotationProblem.ON_CALLBACK, "@PostConstruct"),
                 arguments(Flushing.class, AnnotationProblem.ON_CALLBACK, "a @PreDestroy method"),
@@ -212,6 +213,7 @@ class IneffectiveLockTests {
     @ValueSource(
             classes = {
                 SameLock.class,
+                Conditional.class,
                 RegistersMock.class,
                 ThroughProxy.class,
                 Programmatic.class,
@@ -599,6 +601,22 @@ class IneffectiveLockTests {
         @Override
         @DistributedLock("stock")
         public void accept(String sku) {}
+    }
+
+    static class Conditional {
+        public void pay(long amount) {
+            pay(amount, null);
+        }
+
+        @DistributedLock(name = "payment", key = "#id", condition = "#id != null")
+        public void pay(long amount, String id) {}
+    }
+
+    static class MeetsCondition extends Conditional {
+        public void sometimes(String id) {
+            pay(1, null);
+            pay(1, id.isEmpty() ? null : id);
+        }
     }
 
     static class SameLock implements Consumer<String> {

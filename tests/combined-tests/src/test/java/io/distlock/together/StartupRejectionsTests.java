@@ -76,9 +76,24 @@ class StartupRejectionsTests {
     @Test
     void rejectionsAreReportedAlongsideAnEarlierFailure(CapturedOutput output) {
         assertThatException()
-                .isThrownBy(() -> run(List.of(NeedsMissingBean.class, CallsItself.class, Hidden.class), TYPO));
+                .isThrownBy(() -> run(List.of(NeedsMissingBean.class, CallsItself.class, Hidden.class), TYPO, "--distlock.locks.report.min-hold-time=60", "--distlock.txn.timeout=30", "--txn.services=stock"));
 
-        assertThat(report(output)).contains(TAGS).contains("required a bean of type 'java.util.regex.Pattern'");
+        assertThat(report(output)).contains(TAGS).contains("min-hold-time=60 has no unit", "txn.timeout=30 has no unit", "txn.services is set").contains("required a bean of type 'java.util.regex.Pattern'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.distlock.lease-time", "server.distlock.lease-time", "distlok.lease-time"})
+    void knownPropertyUnderAWrongPrefixIsRejected(String name, CapturedOutput output) {
+        assertThatException().isThrownBy(() -> run(List.of(Correct.class), "--" + name + "=1m"));
+
+        assertThat(report(output)).contains(name + " is not a known property", "nearest name is distlock.lease-time");
+    }
+
+    @Test
+    void otherPropertiesWithSimilarPrefixesPass(CapturedOutput output) {
+        run(List.of(Correct.class), "--management.health.distlock.enabled=true", "--distlocks.colour=red", "--dist.store=north");
+
+        assertThat(output).doesNotContain("[distlock:config.");
     }
 
     @Test

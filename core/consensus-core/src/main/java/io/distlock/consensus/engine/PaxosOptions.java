@@ -55,10 +55,6 @@ public record PaxosOptions(
         return new PaxosOptions(operationTimeout, roundTimeout, attemptsMax, backOffMax, operationsMax, idleKeysMax);
     }
 
-    public PaxosOptions withIdleKeysMax(int idleKeysMax) {
-        return new PaxosOptions(operationTimeout, roundTimeout, attemptsMax, backOffMax, operationsMax, idleKeysMax);
-    }
-
     private static void requirePositive(String name, Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
             throw new IllegalArgumentException("%s is %s, must be positive".formatted(name, duration));

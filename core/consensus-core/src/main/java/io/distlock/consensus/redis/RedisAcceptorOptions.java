@@ -35,14 +35,6 @@ public record RedisAcceptorOptions(
         return new RedisAcceptorOptions(keyPrefix, group, durability, requestsMax, reconnectAfter);
     }
 
-    public RedisAcceptorOptions withRequestsMax(int requestsMax) {
-        return new RedisAcceptorOptions(keyPrefix, group, durability, requestsMax, reconnectAfter);
-    }
-
-    public RedisAcceptorOptions withReconnectAfter(Duration reconnectAfter) {
-        return new RedisAcceptorOptions(keyPrefix, group, durability, requestsMax, reconnectAfter);
-    }
-
     /** The key, with a hash tag although a cluster is no acceptor. */
     String key() {
         return keyPrefix + ":{consensus:" + group + "}";

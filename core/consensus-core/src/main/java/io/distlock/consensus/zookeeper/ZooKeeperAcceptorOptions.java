@@ -26,10 +26,6 @@ public record ZooKeeperAcceptorOptions(String path, String group, int requestsMa
         return new ZooKeeperAcceptorOptions(path, group, requestsMax);
     }
 
-    public ZooKeeperAcceptorOptions withRequestsMax(int requestsMax) {
-        return new ZooKeeperAcceptorOptions(path, group, requestsMax);
-    }
-
     /** Node of the acceptor. */
     String root() {
         return path + "/" + group;

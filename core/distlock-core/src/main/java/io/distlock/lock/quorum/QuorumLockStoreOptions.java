@@ -42,8 +42,4 @@ public record QuorumLockStoreOptions(String keyPrefix, Duration pollMax, int wat
     public QuorumLockStoreOptions withPollMax(Duration pollMax) {
         return new QuorumLockStoreOptions(keyPrefix, pollMax, watchedMax);
     }
-
-    public QuorumLockStoreOptions withWatchedMax(int watchedMax) {
-        return new QuorumLockStoreOptions(keyPrefix, pollMax, watchedMax);
-    }
 }

@@ -11,12 +11,13 @@ import javax.transaction.xa.Xid;
  *
  * <p>As thread-safe as the driver's.
  */
-public final class NamedXaResource implements XAResource {
+public final class NamedXaResource extends DelegatingXaResource {
 
     private final XaParticipant participant;
     private final XAResource resource;
 
     public NamedXaResource(XaParticipant participant, XAResource resource) {
+        super(resource);
         this.participant = participant;
         this.resource = resource;
     }
@@ -31,52 +32,7 @@ public final class NamedXaResource implements XAResource {
     }
 
     @Override
-    public void start(Xid xid, int flags) throws XAException {
-        resource.start(xid, flags);
-    }
-
-    @Override
-    public void end(Xid xid, int flags) throws XAException {
-        resource.end(xid, flags);
-    }
-
-    @Override
-    public int prepare(Xid xid) throws XAException {
-        return resource.prepare(xid);
-    }
-
-    @Override
-    public void commit(Xid xid, boolean onePhase) throws XAException {
-        resource.commit(xid, onePhase);
-    }
-
-    @Override
-    public void rollback(Xid xid) throws XAException {
-        resource.rollback(xid);
-    }
-
-    @Override
-    public void forget(Xid xid) throws XAException {
-        resource.forget(xid);
-    }
-
-    @Override
-    public Xid[] recover(int flag) throws XAException {
-        return resource.recover(flag);
-    }
-
-    @Override
     public boolean isSameRM(XAResource other) throws XAException {
         return resource.isSameRM(other instanceof NamedXaResource named ? named.resource : other);
-    }
-
-    @Override
-    public int getTransactionTimeout() throws XAException {
-        return resource.getTransactionTimeout();
-    }
-
-    @Override
-    public boolean setTransactionTimeout(int seconds) throws XAException {
-        return resource.setTransactionTimeout(seconds);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param signature the name and descriptor of the method
  * @param virtual whether the class of the receiver selects the implementation
  * @param deferred whether this is a lambda or a method reference
- * @param origins for each slot of the receiver and the arguments, the caller's local variable that supplies it, {@link #OUTER} or {@link
+ * @param origins for each slot of the receiver and the arguments, the caller's local variable that supplies it, {@link #OUTER}, {@link #NULL} or {@link
  *     #UNKNOWN}
  */
 record Call(String owner, String signature, boolean virtual, boolean deferred, List<Integer> origins) {
@@ -18,6 +18,9 @@ record Call(String owner, String signature, boolean virtual, boolean deferred, L
 
     /** The enclosing instance of an inner class. */
     static final int OUTER = -2;
+
+    /** The literal {@code null}. */
+    static final int NULL = -3;
 
     String name() {
         return signature.substring(0, signature.indexOf('('));

@@ -110,6 +110,7 @@ final class CallReader extends MethodVisitor implements Opcodes {
         switch (opcode) {
             case DUP, DUP_X1, DUP_X2 -> duplicate(1, opcode - DUP);
             case DUP2, DUP2_X1, DUP2_X2 -> duplicate(2, opcode - DUP2);
+            case ACONST_NULL -> stack.add(Call.NULL);
             case SWAP -> {
                 duplicate(1, 1);
                 resize(-1);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.springframework.asm.Type;
 import org.springframework.util.ClassUtils;
@@ -73,7 +73,7 @@ final class SelfCalls {
     }
 
     /** Follows the calls on {@code this} from a method or constructor, and stops at each method that is a target. */
-    Result from(Executable start, Predicate<Method> isTarget) {
+    Result from(Executable start, BiPredicate<Method, Call> isTarget) {
         Search search = new Search(isTarget);
         search.follow(callsOf(start), 0, false);
         return search.result;
@@ -143,12 +143,12 @@ final class SelfCalls {
 
     private final class Search {
 
-        private final Predicate<Method> isTarget;
+        private final BiPredicate<Method, Call> isTarget;
         private final Result result = new Result(new ArrayList<>(), new ArrayList<>());
         private final Set<Step> steps = new HashSet<>();
         private final Set<Class<?>> anonymousClasses = new HashSet<>();
 
-        Search(Predicate<Method> isTarget) {
+        Search(BiPredicate<Method, Call> isTarget) {
             this.isTarget = isTarget;
         }
 
@@ -158,7 +158,7 @@ final class SelfCalls {
                 Optional<Executable> callee = slot < 0 ? Optional.empty() : resolve(call);
                 if (callee.isPresent()
                         && (slot == 0 || Modifier.isStatic(callee.get().getModifiers()))) {
-                    enter(new Step(callee.get(), slot, deferred || call.deferred()));
+                    enter(new Step(callee.get(), slot, deferred || call.deferred()), call);
                 } else if (slot == 1 && call.name().equals("<init>")) {
                     load(call.owner()).ifPresent(this::enterIfAnonymous);
                 } else {
@@ -167,13 +167,10 @@ final class SelfCalls {
             }
         }
 
-        private void enter(Step step) {
-            if (!steps.add(step)) {
-                return;
-            }
-            if (step.code() instanceof Method method && !method.isSynthetic() && isTarget.test(method)) {
+        private void enter(Step step, Call call) {
+            if (step.code() instanceof Method method && !method.isSynthetic() && isTarget.test(method, call)) {
                 result.targets().add(new Target(method, step.deferred()));
-            } else {
+            } else if (steps.add(step)) {
                 follow(callsOf(step.code()), step.self(), step.deferred());
             }
         }

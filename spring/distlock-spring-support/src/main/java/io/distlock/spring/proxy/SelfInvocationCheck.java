@@ -1,5 +1,9 @@
 package io.distlock.spring.proxy;
 
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.asm.Type;
+import java.lang.reflect.Parameter;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -50,7 +54,7 @@ final class SelfInvocationCheck {
         Map<Method, Set<String>> callers = new TreeMap<>(Comparator.comparing(Method::toString));
         for (Executable entry : entries) {
             Method caller = entry instanceof Method method ? method : null;
-            SelfCalls.Result result = calls.from(entry, method -> isLost(method, caller));
+            SelfCalls.Result result = calls.from(entry, (method, call) -> isLost(method, caller) && !failsCondition(method, call));
             for (SelfCalls.Target target : result.targets()) {
                 if (result.otherCalls().stream().noneMatch(call -> mayCover(call, target))) {
                     callers.computeIfAbsent(target.method(), method -> new TreeSet<>())
@@ -90,6 +94,19 @@ final class SelfInvocationCheck {
     private boolean isLost(Method method, @Nullable Method caller) {
         return annotation.isLost(type, method, caller)
                 && (isAnnotated(method) || (caller != null && Listeners.isListener(caller)));
+    }
+
+    /** An overload can pass a literal null for the parameter that a condition such as {@code #id != null} requires. */
+    private boolean failsCondition(Method method, Call call) {
+        String condition = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(annotation.type()).getValue("condition", String.class).orElse("");
+        int slot = 1;
+        for (Parameter parameter : method.getParameters()) {
+            if (condition.replace(" ", "").equals("#" + parameter.getName() + "!=null")) {
+                return slot < call.origins().size() && call.origins().get(slot) == Call.NULL;
+            }
+            slot += Type.getType(parameter.getType()).getSize();
+        }
+        return false;
     }
 
     private boolean isAnnotated(Method method) {

@@ -1,5 +1,13 @@
 package io.distlock.spring.settings;
 
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.core.env.Environment;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import io.distlock.diagnostics.Problems;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -18,6 +26,24 @@ public class DurationBindingConfiguration {
     static ConfigurationPropertiesBindHandlerAdvisor distlockDurationBinding(BeanFactory beans) {
         return parent -> new ValueBindHandler(
                 new DurationBindHandler(new SectionBindHandler(parent), ApplicationProblems.of(beans)));
+    }
+
+    /** A startup that fails early has not bound all properties yet. */
+    @Bean
+    static BeanFactoryPostProcessor distlockUnboundDurationsCheck(Environment environment) {
+        return beans -> {
+            Problems problems = ApplicationProblems.of(beans);
+            BindHandler handler = new IgnoreErrorsBindHandler(new DurationBindHandler(BindHandler.DEFAULT, problems));
+            problems.startup().beforeFailure(() -> {
+                for (String bean : beans.getBeanDefinitionNames()) {
+                    Class<?> type = beans.getType(bean, false);
+                    ConfigurationProperties bound = beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
+                    if (type != null && bound != null && type.getName().startsWith("io.distlock.")) {
+                        Binder.get(environment).bind(bound.prefix(), Bindable.of(type), handler);
+                    }
+                }
+            });
+        };
     }
 
     @Bean

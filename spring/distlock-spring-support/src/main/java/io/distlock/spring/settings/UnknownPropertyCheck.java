@@ -45,7 +45,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
         }
         List<KnownProperty> known = new ArrayList<>(KnownProperties.ofBeans(beans));
         List<Candidate> candidates = PropertyEntry.allOf(environment)
-                .filter(entry -> NAME.matcher(entry.name()).matches())
+                .filter(entry -> NAME.matcher(entry.name()).matches() || hasWrongPrefix(entry))
                 .map(Candidate::new)
                 .filter(candidate -> !candidate.isIn(known))
                 .toList();
@@ -70,15 +70,21 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
                 beans);
     }
 
+    /** Such an entry is reported only if the rest of its name is known. */
+    private static boolean hasWrongPrefix(PropertyEntry entry) {
+        String root = entry.name().replaceFirst("^(spring|server)\\.(?=distlock\\.)", "").split("\\.", 2)[0];
+        return !entry.isOfProcess() && !NAME.matcher(entry.name()).matches() && root.length() > 5 && NearestName.of(root, List.of("distlock")).isPresent();
+    }
+
     private static void report(List<Candidate> unknown, List<KnownProperty> known, ListableBeanFactory beans) {
         Problems problems = ApplicationProblems.of(beans);
         Set<String> unused = new LinkedHashSet<>();
         for (Candidate candidate : unknown) {
             Optional<String> intended = candidate.entry().isOfProcess() ? Optional.empty() : candidate.intended(known);
-            if (intended.isEmpty()) {
+            if (intended.isEmpty() && !hasWrongPrefix(candidate.entry())) {
                 unused.add("%s is not a known property and has no effect; the nearest name is %s."
                         .formatted(candidate.label(), candidate.nearest(known)));
-            } else if (!PropertyEntry.isReferencedIn(beans, candidate.entry().name())) {
+            } else if (intended.isPresent() && !PropertyEntry.isReferencedIn(beans, candidate.entry().name())) {
                 problems.reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, candidate.label(), intended.get());
             }
         }
@@ -116,7 +122,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
         /** The known name from which this one differs by typing errors, or by a missing section. */
         Optional<String> intended(List<KnownProperty> known) {
             // No edit distance relates the word to its abbreviation.
-            String typed = String.join(".", elements()).replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
+            String typed = String.join(".", elements()).replaceFirst("^(spring|server)\\.", "").replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
             return NearestName.of(typed, namesOf(known)).or(() -> known.stream()
                     .filter(property -> property.addsSectionTo(typed))
                     .map(KnownProperty::name)

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.ProcessName;
@@ -46,6 +47,11 @@ public final class DistributedTransactionAutoConfiguration {
     }
 
     @Bean
+    static BeanFactoryPostProcessor distlockMisplacedServicesCheck(ConfigurableEnvironment environment) {
+        return beans -> new MisplacedServices(environment, beans).check(ApplicationProblems.of(beans));
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     TransactionEngines transactionEngines(
             DistributedTransactionProperties properties,
@@ -57,9 +63,6 @@ public final class DistributedTransactionAutoConfiguration {
             ObjectProvider<TransactionListener> listeners,
             ObjectProvider<TransactionEngineCustomizer> customizers) {
         Problems problems = ApplicationProblems.of(beans);
-        if (properties.services().isEmpty()) {
-            new MisplacedServices(environment, beans).check(problems);
-        }
         IncompleteSettings.check(properties, environment, problems);
         VirtualThreads virtualThreads =
                 new VirtualThreads(environment, Runtime.version().feature());

@@ -53,10 +53,6 @@ public record QuorumDecisionLogOptions(
                 "distlock", description, Duration.ofSeconds(10), Duration.ofSeconds(5), 10_000);
     }
 
-    public QuorumDecisionLogOptions withKeyPrefix(String keyPrefix) {
-        return new QuorumDecisionLogOptions(keyPrefix, description, lease, stepTimeout, waitingMax);
-    }
-
     public QuorumDecisionLogOptions withLease(Duration lease) {
         return new QuorumDecisionLogOptions(keyPrefix, description, lease, stepTimeout, waitingMax);
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.idempotency;
 
+import org.springframework.samples.Visit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -106,6 +107,17 @@ class IdempotentStartupTests {
             assertThat(context).hasNotFailed();
             assertThat(output).doesNotContain("@Idempotent on");
         });
+    }
+
+    @Test
+    void classOfASpringSampleIsData() {
+        runner.withBean(Clinic.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class Clinic {
+        @Idempotent(key = "#visit.id")
+        @Transactional
+        public void book(Visit visit) {}
     }
 
     @Test
