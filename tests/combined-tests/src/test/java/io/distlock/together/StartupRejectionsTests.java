@@ -76,9 +76,17 @@ class StartupRejectionsTests {
     @Test
     void rejectionsAreReportedAlongsideAnEarlierFailure(CapturedOutput output) {
         assertThatException()
-                .isThrownBy(() -> run(List.of(NeedsMissingBean.class, CallsItself.class, Hidden.class), TYPO, "--distlock.locks.report.min-hold-time=60", "--distlock.txn.timeout=30", "--txn.services=stock"));
+                .isThrownBy(() -> run(
+                        List.of(NeedsMissingBean.class, CallsItself.class, Hidden.class),
+                        TYPO,
+                        "--distlock.locks.report.min-hold-time=60",
+                        "--distlock.txn.timeout=30",
+                        "--txn.services=stock"));
 
-        assertThat(report(output)).contains(TAGS).contains("min-hold-time=60 has no unit", "txn.timeout=30 has no unit", "txn.services is set").contains("required a bean of type 'java.util.regex.Pattern'");
+        assertThat(report(output))
+                .contains(TAGS)
+                .contains("min-hold-time=60 has no unit", "txn.timeout=30 has no unit", "txn.services is set")
+                .contains("required a bean of type 'java.util.regex.Pattern'");
     }
 
     @ParameterizedTest
@@ -91,7 +99,11 @@ class StartupRejectionsTests {
 
     @Test
     void otherPropertiesWithSimilarPrefixesPass(CapturedOutput output) {
-        run(List.of(Correct.class), "--management.health.distlock.enabled=true", "--distlocks.colour=red", "--dist.store=north");
+        run(
+                List.of(Correct.class),
+                "--management.health.distlock.enabled=true",
+                "--distlocks.colour=red",
+                "--dist.store=north");
 
         assertThat(output).doesNotContain("[distlock:config.");
     }

@@ -2,7 +2,6 @@ package io.distlock.txn.xa;
 
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 
 /**
  * A driver's resource together with the participant that finds its branches again after a crash. Only such ones can be enlisted.

@@ -1,13 +1,10 @@
 package io.distlock.spring.proxy;
 
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.asm.Type;
-import java.lang.reflect.Parameter;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,7 +16,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.asm.Type;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
  * Reports annotated methods that a bean calls on {@code this}. Confined to one thread.
@@ -54,7 +54,8 @@ final class SelfInvocationCheck {
         Map<Method, Set<String>> callers = new TreeMap<>(Comparator.comparing(Method::toString));
         for (Executable entry : entries) {
             Method caller = entry instanceof Method method ? method : null;
-            SelfCalls.Result result = calls.from(entry, (method, call) -> isLost(method, caller) && !failsCondition(method, call));
+            SelfCalls.Result result =
+                    calls.from(entry, (method, call) -> isLost(method, caller) && !failsCondition(method, call));
             for (SelfCalls.Target target : result.targets()) {
                 if (result.otherCalls().stream().noneMatch(call -> mayCover(call, target))) {
                     callers.computeIfAbsent(target.method(), method -> new TreeSet<>())
@@ -98,7 +99,10 @@ final class SelfInvocationCheck {
 
     /** An overload can pass a literal null for the parameter that a condition such as {@code #id != null} requires. */
     private boolean failsCondition(Method method, Call call) {
-        String condition = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).get(annotation.type()).getValue("condition", String.class).orElse("");
+        String condition = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+                .get(annotation.type())
+                .getValue("condition", String.class)
+                .orElse("");
         int slot = 1;
         for (Parameter parameter : method.getParameters()) {
             if (condition.replace(" ", "").equals("#" + parameter.getName() + "!=null")) {

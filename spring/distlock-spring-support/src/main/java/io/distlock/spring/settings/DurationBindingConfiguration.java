@@ -1,20 +1,20 @@
 package io.distlock.spring.settings;
 
-import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.core.env.Environment;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import io.distlock.diagnostics.Problems;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 
 /** Imported by each starter; an application with several has it once. */
 @Configuration(proxyBeanMethods = false)
@@ -37,7 +37,8 @@ public class DurationBindingConfiguration {
             problems.startup().beforeFailure(() -> {
                 for (String bean : beans.getBeanDefinitionNames()) {
                     Class<?> type = beans.getType(bean, false);
-                    ConfigurationProperties bound = beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
+                    ConfigurationProperties bound =
+                            beans.findAnnotationOnBean(bean, ConfigurationProperties.class, false);
                     if (type != null && bound != null && type.getName().startsWith("io.distlock.")) {
                         Binder.get(environment).bind(bound.prefix(), Bindable.of(type), handler);
                     }

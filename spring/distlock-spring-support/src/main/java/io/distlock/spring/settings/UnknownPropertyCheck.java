@@ -72,8 +72,13 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
     /** Such an entry is reported only if the rest of its name is known. */
     private static boolean hasWrongPrefix(PropertyEntry entry) {
-        String root = entry.name().replaceFirst("^(spring|server)\\.(?=distlock\\.)", "").split("\\.", 2)[0];
-        return !entry.isOfProcess() && !NAME.matcher(entry.name()).matches() && root.length() > 5 && NearestName.of(root, List.of("distlock")).isPresent();
+        String root = entry.name()
+                .replaceFirst("^(spring|server)\\.(?=distlock\\.)", "")
+                .split("\\.", 2)[0];
+        return !entry.isOfProcess()
+                && !NAME.matcher(entry.name()).matches()
+                && root.length() > 5
+                && NearestName.of(root, List.of("distlock")).isPresent();
     }
 
     private static void report(List<Candidate> unknown, List<KnownProperty> known, ListableBeanFactory beans) {
@@ -84,7 +89,8 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             if (intended.isEmpty() && !hasWrongPrefix(candidate.entry())) {
                 unused.add("%s is not a known property and has no effect; the nearest name is %s."
                         .formatted(candidate.label(), candidate.nearest(known)));
-            } else if (intended.isPresent() && !PropertyEntry.isReferencedIn(beans, candidate.entry().name())) {
+            } else if (intended.isPresent()
+                    && !PropertyEntry.isReferencedIn(beans, candidate.entry().name())) {
                 problems.reportAtStartup(ConfigProblem.UNKNOWN_PROPERTY, candidate.label(), intended.get());
             }
         }
@@ -122,7 +128,9 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
         /** The known name from which this one differs by typing errors, or by a missing section. */
         Optional<String> intended(List<KnownProperty> known) {
             // No edit distance relates the word to its abbreviation.
-            String typed = String.join(".", elements()).replaceFirst("^(spring|server)\\.", "").replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
+            String typed = String.join(".", elements())
+                    .replaceFirst("^(spring|server)\\.", "")
+                    .replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
             return NearestName.of(typed, namesOf(known)).or(() -> known.stream()
                     .filter(property -> property.addsSectionTo(typed))
                     .map(KnownProperty::name)

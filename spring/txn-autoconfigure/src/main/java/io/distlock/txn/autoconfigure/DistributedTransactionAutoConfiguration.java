@@ -1,6 +1,5 @@
 package io.distlock.txn.autoconfigure;
 
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.ProcessName;
@@ -17,6 +16,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

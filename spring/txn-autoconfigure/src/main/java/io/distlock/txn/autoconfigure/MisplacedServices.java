@@ -20,7 +20,8 @@ record MisplacedServices(ConfigurableEnvironment environment, ListableBeanFactor
     void check(Problems problems) {
         PropertyEntry.allOf(environment).forEach(entry -> {
             Matcher list = SERVICES.matcher(entry.name());
-            if (list.matches() && !ServiceList.areListed(environment)
+            if (list.matches()
+                    && !ServiceList.areListed(environment)
                     && !entry.isEmpty()
                     && !entry.name().startsWith("logging.level.")
                     && !list.group(1).replace('_', '.').equalsIgnoreCase(ServiceList.PROPERTY)) {

@@ -31,7 +31,8 @@ final class RequestParameters {
             "io.grpc.",
             "org.springframework.");
 
-    private static final List<String> DATA_TYPES = List.of("java.io.Serializable", "org.springframework.data.", "org.springframework.samples.");
+    private static final List<String> DATA_TYPES =
+            List.of("java.io.Serializable", "org.springframework.data.", "org.springframework.samples.");
 
     private final Method method;
     private final List<Integer> data = new ArrayList<>();
