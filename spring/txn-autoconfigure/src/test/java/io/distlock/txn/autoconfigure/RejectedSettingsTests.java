@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -45,6 +47,7 @@ class RejectedSettingsTests {
                 "spring.distlock.txn.services",
                 "server.txn.services",
                 "distlok.txn.services",
+                "app.distlock.txn.services",
                 "distlock.txn.txn.services",
                 "distlock.services"
             })
@@ -60,6 +63,8 @@ class RejectedSettingsTests {
     void servicesThatMayHaveAnotherPurposeOnlyWarn(CapturedOutput output) {
         List<ApplicationContextRunner> applications = List.of(
                 runner.withPropertyValues("shop." + OWN_LIST),
+                runner.withPropertyValues("myShop." + OWN_LIST, "myShop.txn.secret=x")
+                        .withUserConfiguration(Bound.class),
                 runner.withPropertyValues(OWN_LIST).withBean(Injected.class),
                 runner.withPropertyValues(OWN_LIST, "shop.partners=${txn.services}"),
                 runner.withPropertyValues(OWN_LIST, "distlock.txn.http.enabled=false"),
@@ -154,6 +159,12 @@ class RejectedSettingsTests {
         @DistributedTransaction(timeout = "${patience}")
         public void place() {}
     }
+
+    @EnableConfigurationProperties(Shop.class)
+    static class Bound {}
+
+    @ConfigurationProperties("my-shop.txn")
+    record Shop(List<String> services, String secret) {}
 
     record Injected(@Value("${txn.services}") String services) {}
 }

@@ -24,6 +24,7 @@ import org.springframework.transaction.annotation.AnnotationTransactionAttribute
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /** Determines when a {@link DistributedTransaction} has no effect. Thread-safe. */
 final class TransactionAnnotation implements ProxiedAnnotation {
@@ -96,6 +97,7 @@ final class TransactionAnnotation implements ProxiedAnnotation {
     private boolean runsInJta(Method method, Class<?> type) {
         TransactionAttribute attribute = isJta ? transactional.getTransactionAttribute(method, type) : null;
         return attribute != null
+                && !StringUtils.hasText(attribute.getQualifier())
                 && Set.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW, PROPAGATION_MANDATORY)
                         .contains(attribute.getPropagationBehavior());
     }

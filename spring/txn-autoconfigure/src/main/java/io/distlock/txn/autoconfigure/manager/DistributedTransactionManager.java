@@ -22,6 +22,7 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -114,7 +115,8 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
     @Override
     protected Object doGetTransaction() {
         ThreadTransaction current = ThreadTransaction.current().orElse(null);
-        boolean isInLocal = current == null && TransactionSynchronizationManager.isActualTransactionActive();
+        boolean isInLocal = current == null
+                && (TransactionSynchronizationManager.isActualTransactionActive() || hasResourcesOfEndedTransaction());
         // A transaction that has ended stays active during afterCompletion, where after-commit listeners run, but
         // without synchronization.
         boolean isInWritingLocal = isInLocal
@@ -172,12 +174,20 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
     }
 
+    /** After one listener has run a transaction of its own, the next finds no active one, although the ended one's connection is still bound. */
+    private static boolean hasResourcesOfEndedTransaction() {
+        return !TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(bound -> bound instanceof ResourceHolderSupport holder
+                                && holder.isSynchronizedWithTransaction());
+    }
+
     /** A rejection there would follow the commit, and lose the work of the callback. Spring offers no other way to recognize it. */
     private static boolean isInCallbackAfterCommit() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(
                         frame -> frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
-                                && frame.getMethodName().startsWith("invokeAfter")));
+                                && frame.getMethodName().equals("invokeAfterCommit")));
     }
 
     private String remedyInsideLocal(boolean isIntended) {

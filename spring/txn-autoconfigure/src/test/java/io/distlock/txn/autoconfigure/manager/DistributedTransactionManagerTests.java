@@ -15,6 +15,8 @@ import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConf
 import io.distlock.txn.autoconfigure.jdbc.DistributedTransactionJdbcAutoConfiguration;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import javax.sql.DataSource;
@@ -131,6 +133,7 @@ class DistributedTransactionManagerTests {
     @ParameterizedTest
     @ValueSource(strings = {"", ServiceDatabase.SERVICE})
     void callbacksAfterALocalCommitCanBeginATransaction(String services) {
+        List<String> failures = new ArrayList<>();
         database.jdbc().execute("CREATE TABLE shipment (id INT)");
         database.instance()
                 .withPropertyValues("distlock.txn.services=" + services)
@@ -154,13 +157,22 @@ class DistributedTransactionManagerTests {
                                 @Override
                                 public void afterCompletion(int status) {
                                     ship.accept(2);
-                                    own.executeWithoutResult(listener -> ship.accept(3));
+                                    ship.accept(3);
+                                    try {
+                                        distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () -> {
+                                            ship.accept(4);
+                                            throw new IllegalStateException("declined");
+                                        });
+                                    } catch (IllegalStateException e) {
+                                        failures.add(e.getMessage());
+                                    }
                                 }
                             }));
                 });
 
         assertThat(database.jdbc().queryForList("SELECT id FROM shipment", Integer.class))
                 .containsExactlyInAnyOrder(1, 2, 3);
+        assertThat(failures).containsExactly("declined");
     }
 
     private static void distributed(ApplicationContext context, int propagation, Runnable work) {

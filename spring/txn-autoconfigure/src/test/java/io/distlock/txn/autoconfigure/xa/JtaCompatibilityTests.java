@@ -216,6 +216,19 @@ class JtaCompatibilityTests {
                         .hasStackTraceContaining(AnnotationProblem.SELF_INVOCATION.tag()));
     }
 
+    @Test
+    void selfInvocationUnderAnotherManagerIsRejected() {
+        runner.withBean(CallsItselfLocally.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("called from local(),"));
+    }
+
+    static class CallsItselfLocally extends CallsItself {
+        @Transactional("local")
+        public void local() {
+            inner();
+        }
+    }
+
     static class CallsItself {
         @Transactional
         public void outer() {
