@@ -97,10 +97,10 @@ public final class ServiceLogServer {
         return Freshness.of(options)
                 .refusal(Instant.ofEpochMilli(Long.parseLong(fields.group("at"))), now())
                 .map(ServiceLogServer::refused)
-                .orElseGet(() -> respond(request.get(), fields.group("n"), line, commands));
+                .orElseGet(() -> respond(request.get(), fields.group("n"), line));
     }
 
-    private CompletionStage<ServeResult> respond(Request request, String nonce, String line, List<String> commands) {
+    private CompletionStage<ServeResult> respond(Request request, String nonce, String line) {
         return log.incarnation()
                 .thenCompose(mine -> mine.log().startsWith(prefix)
                         ? execute(request, mine)
