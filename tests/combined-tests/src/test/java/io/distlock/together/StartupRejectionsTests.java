@@ -105,7 +105,7 @@ class StartupRejectionsTests {
                 "--distlocks.colour=red",
                 "--dist.store=north");
 
-        assertThat(output).doesNotContain("[distlock:config.");
+        assertThat(output).doesNotContain(ConfigProblem.UNKNOWN_PROPERTY.tag(), ConfigProblem.UNUSED_PROPERTY.tag());
     }
 
     @Test
