@@ -430,35 +430,35 @@ abstract class AloneAndAsBranchContract {
     }
 
     @Test
-    void readOfAnotherHandlerAfterAWriteIsReported(CapturedOutput output) {
+    void readOfAnotherHandlerAfterAWriteIsRejected() {
         String sku = item();
 
-        assertReported(output, "POST /read in service 'stock'.* POST /items/\\{id} in service 'stock'", () -> {
+        assertRejected("POST /read in service 'stock'.* POST /items/\\{id} in service 'stock'", () -> {
             sendRequestsTo(other);
             call("items/" + sku, sku);
             sendRequestsTo(working);
             call("read", sku);
         });
 
-        assertThat(effects(sku)).isEqualTo(rejectsDependentCalls() ? List.of() : List.of("read 100"));
-        assertThat(free(sku)).isEqualTo(rejectsDependentCalls() ? 100 : 99);
+        assertThat(effects(sku)).isEmpty();
+        assertThat(free(sku)).isEqualTo(100);
     }
 
     @Test
-    void callbackIntoOpenWritesIsReported(CapturedOutput output) {
+    void callbackIntoOpenWritesIsRejected() {
         String sku = item();
 
-        assertReported(output, "POST /pay in service 'order'.* transaction 'order' in service 'order'", () -> {
+        assertRejected("POST /pay in service 'order'.* transaction 'order' in service 'order'", () -> {
             order.getBean(Orders.class).insert(sku);
             call("call-back", sku);
         });
     }
 
     @Test
-    void useOfADatabaseThatACallbackWroteToIsReported(CapturedOutput output) {
+    void useOfADatabaseThatACallbackWroteToIsRejected() {
         String sku = item();
 
-        assertReported(output, "transaction 'order' in service 'order'.* POST /pay in service 'order'", () -> {
+        assertRejected("transaction 'order' in service 'order'.* POST /pay in service 'order'", () -> {
             call("call-back", sku);
             order.getBean(Orders.class).insert(sku);
         });
@@ -533,7 +533,7 @@ abstract class AloneAndAsBranchContract {
     }
 
     /** Both the initiator's exception and the log name the requests, or else the transaction commits after a warning. */
-    static void assertReported(CapturedOutput output, String requests, Runnable work) {
+    static void assertRejected(String requests, Runnable work) {
         String message = requests + ".*Combine the calls, use TCC.*independentCalls = true.*"
                 + Pattern.quote(CallProblem.DEPENDENT.tag());
 
@@ -546,12 +546,7 @@ abstract class AloneAndAsBranchContract {
         }));
 
         cluster.awaitNothingPrepared();
-        if (rejectsDependentCalls()) {
-            assertThat(failure).hasMessageFindingMatch(message);
-        } else {
-            assertThat(failure).isNull();
-            assertThat(output).containsPattern("WARN.*" + message);
-        }
+        assertThat(failure).hasMessageFindingMatch(message);
     }
 
     static boolean reportsThatCallsHoldThePool(CapturedOutput output) {
@@ -566,10 +561,6 @@ abstract class AloneAndAsBranchContract {
 
     /** How this mode reports an isolation level that comes too late. */
     abstract Problem ignoredIsolation();
-
-    static boolean rejectsDependentCalls() {
-        return order.getEnvironment().containsProperty("distlock.txn.services");
-    }
 
     @ParameterizedTest
     @CsvSource({"false, Transaction", "true, Branch"})

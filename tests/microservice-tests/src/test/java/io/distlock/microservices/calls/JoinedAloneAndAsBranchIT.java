@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.HttpStatusCodeException;
 
@@ -71,11 +70,11 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
     }
 
     @Test
-    void instanceUnderJtaRejectsACallThatDependsOnAJoinedOne(CapturedOutput output) {
+    void instanceUnderJtaRejectsACallThatDependsOnAJoinedOne() {
         String sku = item();
         try (ConfigurableApplicationContext jta = cluster.start(
                 "stock", StockService.class, "spring.config.name=joined", "distlock.txn.xa.enabled=true")) {
-            assertReported(output, "POST /read in service 'stock'.* POST /locked in service 'stock'", () -> {
+            assertRejected("POST /read in service 'stock'.* POST /locked in service 'stock'", () -> {
                 call("locked", sku);
                 sendRequestsTo(jta);
                 call("read", sku);

@@ -164,7 +164,7 @@ class OperationsIT {
         }
 
         shop.assertSettled();
-        assertThat(shop.traffic().requests().map(Request::key).distinct()).containsExactly("default", "new");
+        assertThat(shop.traffic().requests().map(Request::key).distinct()).containsExactly("default", "old", "new");
         assertThat(shop.traffic().requests().filter(request -> request.status() == HttpStatus.UNAUTHORIZED.value()))
                 .isEmpty();
     }

@@ -32,12 +32,12 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.web.client.RestClient;
 
 /**
- * Undone work and a checked exception roll back if, and only if, the initiator rejects their exact IDs. The called services always list
+ * Undone work and a checked exception roll back if, and only if, the initiator rejects these problems. The called services always list
  * them: "stock" with joined connections, and "account" under JTA.
  */
 @Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
-@ParameterizedClass(name = "{0}, exact IDs: {1}")
+@ParameterizedClass(name = "{0}, rejected: {1}")
 @CsvSource({
     "distlock.txn.xa.enabled=false, true",
     "spring.config.name=joined, true",
@@ -49,7 +49,7 @@ class RejectedLossesIT {
     private static final String UNDONE = CallProblem.UNDONE_WORK.tag();
     private static final String CHECKED = TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag();
     private static final String BY_ID = "distlock.diagnostics.reject=calls.undone-work,txn.committed-despite-exception";
-    private static final String BY_WILDCARD = "distlock.diagnostics.reject=calls.*,txn.*";
+    private static final String NONE = "distlock.diagnostics.reject=";
 
     private static Cluster cluster;
     private static List<ConfigurableApplicationContext> called;
@@ -77,7 +77,7 @@ class RejectedLossesIT {
 
     @BeforeParameterizedClassInvocation
     static void startInitiator(String mode, boolean rejects) {
-        initiator = start("order", "stock", mode, rejects ? BY_ID : BY_WILDCARD);
+        initiator = start("order", "stock", mode, rejects ? BY_ID : NONE);
         Stream.concat(called.stream(), Stream.of(initiator))
                 .map(caller -> caller.getBean(TargetInstances.class))
                 .forEach(known -> called.forEach(service -> Cluster.eventually(() -> assertThat(
