@@ -44,22 +44,28 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.test.context.transaction.TestTransaction;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -128,6 +134,22 @@ class LocksInDatabaseIT {
 
         second.locked(STOCK, second::sell);
         assertThat(first.sales()).isOne();
+    }
+
+    @Test
+    void serverTimeoutFreesTheKeyOfAFrozenHolder() {
+        Instance patient = new Instance(pool(server.jdbcUrl()), "distlock.wait-time=" + TestTimeout.LIMIT);
+        String onInnoDb = DatabaseServer.isMariaDb() ? "SET idle_transaction_timeout = 1" : "SET wait_timeout = 1";
+
+        Throwable ofFrozenHolder = catchThrowable(() -> first.locked(STOCK, () -> {
+            first.sell();
+            first.jdbc.execute(POSTGRES ? "SET LOCAL idle_in_transaction_session_timeout = '1s'" : onInnoDb);
+            elsewhere(() -> patient.locked(STOCK, () -> patient.jdbc.update("INSERT INTO sale VALUES (2)")));
+        }));
+
+        assertThat(ofFrozenHolder).isNotNull();
+        assertThat(second.jdbc.queryForList("SELECT n FROM sale", Integer.class))
+                .containsExactly(2);
     }
 
     @Test
@@ -437,6 +459,36 @@ class LocksInDatabaseIT {
         });
 
         assertThat(output).doesNotContain(LockProblem.INSIDE_SNAPSHOT.tag());
+    }
+
+    @Nested
+    @SpringJUnitConfig(TestManager.class)
+    @Transactional(isolation = Isolation.REPEATABLE_READ)
+    class InTheTransactionOfATest {
+
+        @Test
+        void lockAfterAReadPasses(@Autowired DataSource dataSource) {
+            Instance tested = new Instance(dataSource, "distlock.diagnostics.reject=lock.inside-snapshot");
+            assertThat(tested.sales()).isZero();
+
+            tested.locks.run(STOCK, tested::sell);
+
+            assertThat(tested.sales()).isOne();
+            TestTransaction.end();
+        }
+    }
+
+    static class TestManager {
+
+        @Bean
+        DataSource dataSource() {
+            return server.dataSource();
+        }
+
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
     }
 
     private static boolean isBlocked(Instance instance, LockRequest request) {
