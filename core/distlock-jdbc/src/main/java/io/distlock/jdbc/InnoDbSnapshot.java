@@ -11,16 +11,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells whether a writing transaction on MySQL or MariaDB may have a snapshot. The server only reveals whether it has used a table, which
- * our own inserts do too. Those therefore leave a warning as a mark, which the next statement that uses a table clears. Stateless.
+ * our own inserts do too. Those therefore leave a warning as a mark, which the next statement that uses a table clears. Druid's wall filter
+ * rejects {@code SIGNAL} and {@code SET TRANSACTION}, so the statements have other forms. Stateless.
  */
 public final class InnoDbSnapshot {
 
     private static final Logger log = LoggerFactory.getLogger(InnoDbSnapshot.class);
 
     private static final String MARK = "distlock has read nothing";
-    private static final String SET_MARK = "SIGNAL SQLSTATE '01000' SET MESSAGE_TEXT = '" + MARK + "'";
+    private static final String SET_MARK = "SELECT CAST('" + MARK + "' AS SIGNED)";
     private static final String READ_MARK = "SHOW WARNINGS";
-    private static final String MYSQL_PROBE = "SET TRANSACTION READ WRITE";
+    private static final String MYSQL_PROBE = "SET @@transaction_read_only = 0";
     private static final String MARIADB_PROBE = "SELECT @@in_transaction";
     private static final List<String> STATEMENTS = List.of(SET_MARK, READ_MARK, MYSQL_PROBE, MARIADB_PROBE);
 
@@ -80,7 +81,7 @@ public final class InnoDbSnapshot {
     public static boolean isMarked(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet warnings = statement.executeQuery(READ_MARK)) {
-            return warnings.next() && MARK.equals(warnings.getString("Message"));
+            return warnings.next() && warnings.getString("Message").contains(MARK);
         }
     }
 }

@@ -14,8 +14,11 @@ import java.util.Optional;
  */
 public interface SqlDialect {
 
-    /** Begins the queries for our advisory locks. They use no table, so a distributed transaction does not count them as work. */
-    String LOCK_QUERY = "SELECT /* distlock advisory */ ";
+    /**
+     * Begins the queries for our advisory locks, which a distributed transaction does not count as work. The marker is a column, because
+     * Druid's wall filter rejects comments.
+     */
+    String LOCK_QUERY = "SELECT 0 AS distlock_advisory, ";
 
     /**
      * The dialect of the database behind a connection. Asks the driver only, which knows it since the login, so it is cheap.

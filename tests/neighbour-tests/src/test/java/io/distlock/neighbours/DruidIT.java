@@ -2,14 +2,21 @@ package io.distlock.neighbours;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.alibaba.druid.pool.DruidDataSource;
 import com.alibaba.druid.wall.WallFilter;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.LockProblem;
+import io.distlock.jdbc.InnoDbSnapshot;
 import io.distlock.lock.LockManager;
+import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.memory.MemoryLockStore;
+import io.distlock.lock.spi.ForwardingLockStore;
+import io.distlock.lock.spi.LockStore;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.autoconfigure.RunningEngine;
 import io.distlock.txn.autoconfigure.TransactionEngines;
@@ -31,12 +38,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** All tables behind Druid's SQL firewall with its default rules. */
 @Tag("database")
 @ExtendWith(OutputCaptureExtension.class)
 class DruidIT {
+
+    private static final LockRequest STOCK = LockRequest.of("stock");
 
     private static DatabaseServer database;
 
@@ -137,6 +148,76 @@ class DruidIT {
         if (!filters.isEmpty()) {
             assertOnlyProbesWereRejected(pool, output);
         }
+    }
+
+    /** Each instance has a lock store of its own, so that both hold the lock, as after a failover. */
+    @Test
+    void wallAcceptsAdvisoryLocks(CapturedOutput output) throws SQLException {
+        DruidDataSource pool = pool("stat,wall");
+
+        instance(pool).run(first -> instance(pool).run(second -> {
+            lockedTransaction(first, () -> assertThat(CompletableFuture.runAsync(
+                            () -> lockedTransaction(second, () -> {}), task -> new Thread(task).start()))
+                    .failsWithin(TestTimeout.LIMIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(LockNotAcquiredException.class)
+                    .withMessageContaining("database session"));
+            lockedTransaction(second, () -> {});
+        }));
+
+        assertOnlyProbesWereRejected(pool, output);
+    }
+
+    @Test
+    void wallDoesNotHideASnapshot(CapturedOutput output) throws SQLException {
+        DruidDataSource pool = pool("stat,wall");
+        new JdbcTemplate(database.dataSource()).execute("CREATE TABLE sale (n INT)");
+        JdbcTemplate jdbc = new JdbcTemplate(pool);
+
+        instance(pool).run(context -> {
+            TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+            Runnable lock = () -> context.getBean(LockManager.class).run(STOCK, () -> {});
+
+            transaction.executeWithoutResult(status -> {
+                jdbc.update("INSERT INTO sale VALUES (1)");
+                jdbc.execute((Connection connection) -> {
+                    if (InnoDbSnapshot.needsMark(connection)) {
+                        InnoDbSnapshot.mark(connection); // as after the insert of @Idempotent or @Try
+                    }
+                    return null;
+                });
+                lock.run();
+            });
+            Throwable afterRead = catchThrowable(() -> transaction.executeWithoutResult(status -> {
+                assertThat(jdbc.queryForList("SELECT n FROM sale")).hasSize(1);
+                lock.run();
+            }));
+
+            if (DatabaseServer.isPostgres()) {
+                assertThat(afterRead).isNull();
+            } else {
+                assertThat(afterRead).hasMessageContaining(LockProblem.INSIDE_SNAPSHOT.tag());
+            }
+        });
+
+        assertOnlyProbesWereRejected(pool, output);
+    }
+
+    private static ApplicationContextRunner instance(DruidDataSource pool) {
+        return JdbcApplication.runner()
+                .withPropertyValues("distlock.txn.enabled=false", "distlock.store=replica", "distlock.wait-time=0s")
+                .withBean(DataSource.class, () -> pool)
+                .withBean("replica", LockStore.class, () -> new ForwardingLockStore(MemoryLockStore.create()) {
+                    @Override
+                    public String name() {
+                        return "replica";
+                    }
+                });
+    }
+
+    private static void lockedTransaction(ApplicationContext context, Runnable work) {
+        context.getBean(LockManager.class).run(STOCK, () -> context.getBean(TransactionTemplate.class)
+                .executeWithoutResult(status -> work.run()));
     }
 
     /** Covers background statements too. The log and the lock store each have a fallback for one rejected statement. */

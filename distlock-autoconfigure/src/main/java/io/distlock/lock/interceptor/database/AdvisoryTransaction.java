@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,12 +45,12 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     private static final String POSTGRES_KEY = "hashtextextended(concat(current_schema(), CAST(? AS text)), 0)";
 
+    /** Druid's wall filter rejects {@code current_database} in a subquery, so the row of our own session provides the database. */
     private static final String POSTGRES_HOLDER =
             """
-            (SELECT min(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objsubid = 1
-                AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-                AND (CAST(classid AS bigint) << 32 | CAST(objid AS bigint)) = %s)"""
-                    .formatted(POSTGRES_KEY);
+            (SELECT min(l.pid) FROM pg_locks l JOIN pg_stat_activity own ON own.datid = l.database
+                WHERE own.pid = %s AND locktype = 'advisory' AND granted AND objsubid = 1
+                AND (CAST(classid AS bigint) << 32 | CAST(objid AS bigint)) = ?)""";
 
     private final ConnectionHolder holder;
     private final AdvisoryLocks locks;
@@ -166,7 +167,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         try {
             answers = select(
                     isMySql ? "GET_LOCK(?, 0)" : "CAST(pg_try_advisory_xact_lock(" + POSTGRES_KEY + ") AS int)",
-                    missing);
+                    namesOf(missing));
             locks.worked(database);
         } catch (SQLException e) {
             if (!String.valueOf(e.getSQLState()).matches("42...|0A...") && e.getErrorCode() != MYSQL_UNKNOWN_ERROR) {
@@ -200,8 +201,8 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
 
     /** Returns the ID of the session that has the lock, or 0. */
     private long blockerOf(Acquisition busy) throws SQLException {
-        return select(isMySql ? "IS_USED_LOCK(?)" : POSTGRES_HOLDER, List.of(busy))
-                .get(0);
+        List<Long> answer = select(isMySql ? "IS_USED_LOCK(?)" : POSTGRES_KEY, namesOf(List.of(busy)));
+        return (isMySql ? answer : select(POSTGRES_HOLDER.formatted(session), answer)).get(0);
     }
 
     /** Waits for the next attempt, or throws. */
@@ -224,7 +225,7 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
     /** No lock may stay in the pool, and the only other way to release one is to end the session. */
     private void release() {
         try {
-            if (!held.isEmpty() && select("RELEASE_LOCK(?)", List.copyOf(held)).contains(0L)) {
+            if (!held.isEmpty() && select("RELEASE_LOCK(?)", namesOf(held)).contains(0L)) {
                 isInDoubt = true;
                 locks.failed(database, "the session changes after a commit, as with a load-balancing driver");
             }
@@ -241,23 +242,28 @@ final class AdvisoryTransaction implements TransactionSynchronization, Isolation
         }
     }
 
-    /** Evaluates an expression for each lock, in one statement. NULL becomes 0. */
-    private List<Long> select(String expression, List<Acquisition> acquisitions) throws SQLException {
-        String columns = String.join(", ", Collections.nCopies(acquisitions.size(), expression))
-                + (isMySql ? ", CONNECTION_ID()" : ", pg_backend_pid()");
+    /** MySQL allows 64 characters. */
+    private List<String> namesOf(Collection<Acquisition> acquisitions) {
+        return acquisitions.stream()
+                .map(each -> namespace + "/" + each.key().id())
+                .map(name -> isMySql ? "distlock:" + HexFormat.of().formatHex(Sha256.of(name), 0, 16) : name)
+                .toList();
+    }
+
+    /** Evaluates an expression for each parameter, in one statement. NULL becomes 0. */
+    private List<Long> select(String expression, List<?> parameters) throws SQLException {
+        String columns = (isMySql ? "CONNECTION_ID(), " : "pg_backend_pid(), ")
+                + String.join(", ", Collections.nCopies(parameters.size(), expression));
         try (PreparedStatement select = connection.prepareStatement(SqlDialect.LOCK_QUERY + columns)) {
-            for (int i = 0; i < acquisitions.size(); i++) {
-                String name = namespace + "/" + acquisitions.get(i).key().id();
-                // MySQL allows 64 characters.
-                select.setString(
-                        i + 1, isMySql ? "distlock:" + HexFormat.of().formatHex(Sha256.of(name), 0, 16) : name);
+            for (int i = 0; i < parameters.size(); i++) {
+                select.setObject(i + 1, parameters.get(i));
             }
             List<Long> values = new ArrayList<>();
             try (ResultSet row = select.executeQuery()) {
                 row.next();
-                session = row.getLong(acquisitions.size() + 1);
-                for (int i = 0; i < acquisitions.size(); i++) {
-                    values.add(row.getLong(i + 1));
+                session = row.getLong(2);
+                for (int i = 0; i < parameters.size(); i++) {
+                    values.add(row.getLong(i + 3));
                 }
             }
             return values;
