@@ -75,12 +75,15 @@ public @interface DistributedTransaction {
     String timeout() default "";
 
     /**
-     * Exception types that cause a rollback, in addition to unchecked exceptions and errors. By default, a checked exception commits. If several
-     * rules match, the one that is closest to the exception's class applies.
+     * Exception types that cause a rollback although a rule for a superclass says otherwise. By default, every exception rolls back, also a
+     * checked one. If several rules match, the one that is closest to the exception's class applies.
      */
     Class<? extends Throwable>[] rollbackFor() default {};
 
-    /** Exception types that do not cause a rollback. */
+    /**
+     * Exception types that do not cause a rollback. For a checked exception that no rule of this annotation matches, the rules of
+     * {@code @Transactional} on the same method apply.
+     */
     Class<? extends Throwable>[] noRollbackFor() default {};
 
     /**

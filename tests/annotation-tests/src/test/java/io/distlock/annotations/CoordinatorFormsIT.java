@@ -90,7 +90,7 @@ class CoordinatorFormsIT {
 
     record Case(Mode mode, Outer outer, Body body, Ending ending) {
 
-        /** In code, a checked exception has the effect that an unchecked one has on the annotation. */
+        /** The annotation treats both alike, but warns of a checked exception. */
         Case withUncheckedException() {
             return ending == Ending.THROWS_CHECKED ? new Case(mode, outer, body, Ending.THROWS) : this;
         }
@@ -320,22 +320,27 @@ class CoordinatorFormsIT {
     }
 
     @Test
-    void failedFutureCommitsUnlessTheWorkJoinsIt() {
+    void onlyASuccessfulFutureCommits() {
         Service service = services.get(Mode.JOINED);
         TransactionCoordinator coordinator = service.bean(TransactionCoordinator.class);
-        Function<String, CompletableFuture<String>> insertAndFail = id -> {
-            service.insert(id);
-            return CompletableFuture.failedFuture(new ArithmeticException("declined"));
-        };
+        CompletableFuture<String> failed = CompletableFuture.failedFuture(new IOException("declined"));
+        Function<CompletableFuture<String>, CompletableFuture<String>> insertAndReturn =
+                future -> coordinator.call(OPTIONS, () -> {
+                    service.insert("future");
+                    return future;
+                });
 
-        assertThat(coordinator.call(OPTIONS, () -> insertAndFail.apply("returned")))
-                .isCompletedExceptionally();
-        assertThatThrownBy(() -> coordinator.call(
-                        OPTIONS, () -> insertAndFail.apply("joined").join()))
-                .hasCauseInstanceOf(ArithmeticException.class);
+        assertThat(insertAndReturn.apply(failed)).isSameAs(failed);
+        assertThatThrownBy(() -> insertAndReturn.apply(new CompletableFuture<>()))
+                .hasMessageContaining(TransactionProblem.INCOMPLETE_FUTURE.tag());
+        assertThatThrownBy(() -> coordinator.run(
+                        OPTIONS, () -> assertThat(insertAndReturn.apply(failed)).isSameAs(failed)))
+                .hasRootCauseMessage("declined");
+        assertThat(service.rows("future")).isZero();
 
-        assertThat(service.rows("returned")).isOne();
-        assertThat(service.rows("joined")).isZero();
+        assertThat(insertAndReturn.apply(CompletableFuture.completedFuture("placed")))
+                .isCompletedWithValue("placed");
+        assertThat(service.rows("future")).isOne();
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.distlock.devservers.FreePorts;
 import io.distlock.devservers.PostgresServer;
 import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -48,7 +47,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.client.RestTemplateBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -251,10 +249,10 @@ class ServicesIT {
     }
 
     @Test
-    void commitAfterACheckedExceptionIsReported(CapturedOutput output) {
-        assertThatThrownBy(checkout::failChecked).isInstanceOf(IOException.class);
-
-        assertThat(output).contains(TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag());
+    void checkedExceptionMarksTheTransactionForRollback() {
+        assertThatThrownBy(() -> checkout.runWithoutDatabase(
+                        () -> assertThatThrownBy(checkout::failChecked).isInstanceOf(IOException.class)))
+                .hasRootCauseInstanceOf(IOException.class);
     }
 
     @Test

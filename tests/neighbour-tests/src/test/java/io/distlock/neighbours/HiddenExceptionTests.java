@@ -402,7 +402,7 @@ class HiddenExceptionTests {
             return place(work);
         }
 
-        @DistributedTransaction
+        @DistributedTransaction(noRollbackFor = IOException.class)
         @CircuitBreaker(name = "order", fallbackMethod = FALLBACK)
         public String withCheckedException(Runnable work) throws IOException {
             work.run();

@@ -24,6 +24,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -83,6 +84,24 @@ class TransactionEngineTests {
         assertThatExceptionOfType(IOException.class).isThrownBy(this::runAndFail);
 
         assertThat(stock.calls).containsExactly("rollback");
+    }
+
+    @Test
+    void failedFutureRollsBackTheNewOrJoinedTransaction() {
+        CompletableFuture<String> failed = CompletableFuture.failedFuture(new IOException("declined"));
+        Runnable call = () -> {
+            CompletableFuture<String> returned = engine.call(TRANSFER, () -> {
+                enlistBoth();
+                return failed;
+            });
+            assertThat(returned).isSameAs(failed);
+        };
+
+        call.run();
+        assertThatExceptionOfType(TransactionRolledBackException.class)
+                .isThrownBy(() -> engine.run(TRANSFER, call::run));
+
+        assertThat(stock.calls).containsExactly("rollback", "rollback");
     }
 
     @Test

@@ -64,8 +64,7 @@ class ApplicationProblemsTests {
             joined.shared-rollback   | diagnostics.ignore=* strict=false                                 | REJECT
             calls.undone-work        | strict=true                                                       | WARN
             calls.undone-work        | diagnostics.reject=*                                              | REJECT
-            txn.committed-despite-exception | strict=true                                                | WARN
-            txn.committed-despite-exception | diagnostics.reject=txn.*                                   | REJECT
+            txn.checked-exception    | diagnostics.reject=txn.*                                          | WARN
             tcc.joined-writes        | diagnostics.reject=*,tcc.joined-writes                            | WARN
             calls.handler-on-other-thread | diagnostics.reject=*                                         | WARN
             joined.unknown-pool      | diagnostics.reject=*                                              | WARN

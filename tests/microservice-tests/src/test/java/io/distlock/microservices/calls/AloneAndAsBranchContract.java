@@ -582,10 +582,10 @@ abstract class AloneAndAsBranchContract {
     }
 
     @Test
-    void commitAfterACheckedExceptionIsReported(CapturedOutput output) {
+    void checkedExceptionWithoutAWriteIsSilent(CapturedOutput output) {
         assertThatThrownBy(() -> order.getBean(Orders.class).place()).isInstanceOf(IOException.class);
 
-        assertThat(output).contains(TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag(), "threw java.io.IOException");
+        assertThat(output).doesNotContain(TransactionProblem.CHECKED_EXCEPTION.tag());
     }
 
     static boolean detachesBranches() {

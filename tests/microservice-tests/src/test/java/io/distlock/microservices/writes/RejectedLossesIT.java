@@ -47,8 +47,8 @@ import org.springframework.web.client.RestClient;
 class RejectedLossesIT {
 
     private static final String UNDONE = CallProblem.UNDONE_WORK.tag();
-    private static final String CHECKED = TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag();
-    private static final String BY_ID = "distlock.diagnostics.reject=calls.undone-work,txn.committed-despite-exception";
+    private static final String CHECKED = TransactionProblem.CHECKED_EXCEPTION.tag();
+    private static final String BY_ID = "distlock.diagnostics.reject=calls.undone-work";
     private static final String NONE = "distlock.diagnostics.reject=";
 
     private static Cluster cluster;
@@ -166,14 +166,13 @@ class RejectedLossesIT {
     }
 
     @Test
-    void checkedExceptionReachesItsCaller(CapturedOutput output) {
+    void checkedExceptionRollsBackAndReachesItsCaller(CapturedOutput output) {
         assertThatThrownBy(() -> orders.placeWithoutRules(id, this::writeAndTry))
                 .isExactlyInstanceOf(IOException.class);
 
-        assertStored(!rejects, "stock", "account");
+        assertStored(false, "stock", "account");
         assertThat(output.getAll().lines().filter(line -> line.contains("Orders.placeWithoutRules threw")))
                 .isNotEmpty()
-                .allMatch(line -> line.contains(rejects ? "rolls back instead" : "transaction committed"))
                 .anyMatch(line -> line.endsWith(CHECKED));
     }
 
@@ -181,15 +180,15 @@ class RejectedLossesIT {
     void checkedExceptionAfterRequiredWritesReachesItsCaller() {
         assertThatThrownBy(() -> orders.placeAndThrow(id, this::writeAndTry)).isExactlyInstanceOf(IOException.class);
 
-        assertStored(!rejects, "stock", "account");
+        assertStored(false, "stock", "account");
     }
 
     @Test
-    void ruleOfTheLocalTransactionDoesNotExemptAMethod() {
+    void ruleOfTheLocalTransactionExemptsAMethod() {
         assertThatThrownBy(() -> orders.placeWithLocalRule(id, this::writeAndTry))
                 .isExactlyInstanceOf(IOException.class);
 
-        assertStored(!rejects, "stock", "account");
+        assertStored(true, "stock", "account");
     }
 
     @Test
@@ -205,7 +204,7 @@ class RejectedLossesIT {
 
         orders.placeUnchecked(id, () -> {
             call("stock", "error-code");
-            assertThatThrownBy(() -> orders.placeWithoutRules("nested", this::writeAndTry))
+            assertThatThrownBy(() -> orders.placeWithRule("nested", this::writeAndTry))
                     .isExactlyInstanceOf(IOException.class);
         });
 

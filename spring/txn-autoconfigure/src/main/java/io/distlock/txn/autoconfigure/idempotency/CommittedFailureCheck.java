@@ -9,8 +9,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.transaction.TransactionStatus;
@@ -32,15 +30,12 @@ final class CommittedFailureCheck {
     }
 
     void checkDeclared(Method method, Class<?> type) {
-        DistributedTransaction distributed = Optional.ofNullable(
-                        AnnotatedElementUtils.findMergedAnnotation(method, DistributedTransaction.class))
-                .orElseGet(() -> AnnotatedElementUtils.findMergedAnnotation(type, DistributedTransaction.class));
+        boolean isDistributed = AnnotatedElementUtils.hasAnnotation(method, DistributedTransaction.class)
+                || AnnotatedElementUtils.hasAnnotation(type, DistributedTransaction.class);
         for (Class<?> declared : method.getExceptionTypes()) {
             boolean isChecked =
                     !RuntimeException.class.isAssignableFrom(declared) && !Error.class.isAssignableFrom(declared);
-            boolean rollsBackOutside = distributed != null
-                    && Stream.of(distributed.rollbackFor()).anyMatch(rule -> rule.isAssignableFrom(declared));
-            if (isChecked && !rollsBackOutside && commits(declared)) {
+            if (isChecked && !isDistributed && commits(declared)) {
                 problems.report(IdempotencyProblem.CHECKED_EXCEPTION, name, declared.getName());
             }
         }

@@ -25,8 +25,10 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
@@ -41,6 +43,7 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
     private static final int NAME_LENGTH_MAX = 128;
     private static final AnnotatedClasses CANDIDATES = new AnnotatedClasses(DistributedTransaction.class);
 
+    private final TransactionAttributeSource transactional = new AnnotationTransactionAttributeSource(false);
     private final Supplier<Duration> defaultTimeout;
     private final StringValueResolver placeholders;
     private final Problems problems;
@@ -147,7 +150,11 @@ final class DistributedTransactionAttributeSource implements TransactionAttribut
                     behavior(annotation.propagation()),
                     options,
                     text(method, "log", annotation.log()).orElse(""),
-                    rules(annotation));
+                    rules(annotation),
+                    transactional.getTransactionAttribute(method, targetClass)
+                                    instanceof RuleBasedTransactionAttribute local
+                            ? local.getRollbackRules()
+                            : List.of());
             text(method, "businessKey", annotation.businessKey())
                     .ifPresent(text -> businessKeys.put(attribute, new BusinessKey(method, text, variables, problems)));
             return attribute;

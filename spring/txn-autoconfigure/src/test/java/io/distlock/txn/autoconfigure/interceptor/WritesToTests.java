@@ -136,7 +136,7 @@ class WritesToTests {
         });
 
         assertThat(constant.getSuppressed()).singleElement().asString().contains(MISSING);
-        assertThat(output).doesNotContain("overridden", TransactionProblem.COMMITTED_DESPITE_EXCEPTION.tag());
+        assertThat(output).doesNotContain("overridden", TransactionProblem.CHECKED_EXCEPTION.tag());
     }
 
     @Test
@@ -198,7 +198,7 @@ class WritesToTests {
         @DistributedTransaction(writesTo = "stock", propagation = Propagation.REQUIRES_NEW)
         public void requiresNew() {}
 
-        @DistributedTransaction(writesTo = "stock")
+        @DistributedTransaction(writesTo = "stock", noRollbackFor = IOException.class)
         public void fail(Exception failure) throws Exception {
             throw failure;
         }
