@@ -80,10 +80,10 @@ public enum JtaProblem implements Problem {
                     + " set to other values.",
             "Set them only in the URL or in spring.datasource.xa.properties."),
 
-    /** A statement consists of several, and one of them is {@code COMMIT}. A rollback does not undo its changes. */
+    /** A statement is {@code COMMIT}, or a script with one. A rollback would not undo the changes before it. */
     COMMITTING_SCRIPT(
-            WARN,
-            "A transaction runs a script that contains COMMIT in '%s', so a rollback does not undo its changes.",
+            REJECTED,
+            "A transaction runs SQL that contains COMMIT in '%s', so a rollback would not undo its changes.",
             "Remove BEGIN and COMMIT from it, or run it with propagation NOT_SUPPORTED"),
 
     /**

@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,17 @@ public enum SqlEffect {
     private static final Set<String> WRITES =
             words("insert update delete merge replace truncate create alter drop copy load");
 
-    private static final Pattern COMMIT = Pattern.compile("(?:\\s|--[^\\n]*+)*+commit\\b", Pattern.CASE_INSENSITIVE);
+    private static final String GAP = "(?:\\s++|--[^\\n]*+|/\\*.*?\\*/)";
+
+    private static final Pattern COMMIT = statement("commit");
+
+    /** PostgreSQL's synonym of COMMIT. It also closes a body that begins with {@code ATOMIC}. */
+    private static final Pattern END = statement("end(?= *+(?:;|\\z|work\\b|transaction\\b))");
+
+    /** From MySQL's list "Statements That Cause an Implicit Commit". */
+    private static final Pattern IMPLICIT_COMMIT = statement(
+            "(?:alter|rename|truncate|grant|revoke|flush|optimize|repair|(?:create|drop)(?! ++(?:or ++replace ++)?(?:temporary|prepare)\\b)"
+                    + "|(?:lock|check|analyze) ++tables?|start ++transaction|begin(?= *+(?:;|\\z|work\\b)))");
 
     /** Words that make a query lock, write, or run further statements. */
     private static final Set<String> NOT_IN_READS = words("insert update delete merge into nextval");
@@ -128,16 +139,32 @@ public enum SqlEffect {
         return begun && !awaitsAgainst ? READ : UNKNOWN;
     }
 
-    /** Whether it has several statements, and commits the earlier ones. False if its text cannot be split with certainty. */
-    static boolean isCommittingScript(String sql) {
+    /** Whether it is a COMMIT, or a script with one. */
+    static boolean commits(String sql) {
+        return hasStatement(sql, COMMIT)
+                || (hasStatement(sql, END) && !sql.toLowerCase(Locale.ROOT).contains("atomic"));
+    }
+
+    /** Whether MySQL and MariaDB commit the open transaction before one of its statements. */
+    static boolean commitsOnMySql(String sql) {
+        return hasStatement(sql, IMPLICIT_COMMIT);
+    }
+
+    /** Searches a script only as far as its text can be split with certainty. */
+    private static boolean hasStatement(String sql, Pattern beginning) {
+        Matcher statement = beginning.matcher(sql);
         int last = sql.lastIndexOf(';');
         for (int at = 0; at >= 0 && at <= last; at = endOfToken(sql, at)) {
-            if (sql.charAt(at) == ';'
-                    && COMMIT.matcher(sql).region(at + 1, sql.length()).lookingAt()) {
+            if (sql.charAt(at) == ';' && statement.region(at + 1, sql.length()).lookingAt()) {
                 return true;
             }
         }
-        return false;
+        return statement.reset().lookingAt();
+    }
+
+    /** @param words a pattern in which a space stands for whitespace or a comment */
+    private static Pattern statement(String words) {
+        return Pattern.compile((" *+" + words + "\\b").replace(" ", GAP), Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     }
 
     /** The greater of two effects. */

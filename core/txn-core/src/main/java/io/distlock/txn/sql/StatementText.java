@@ -129,8 +129,14 @@ public final class StatementText {
         return ROW_COUNT.matcher(sql).find();
     }
 
-    public boolean isCommittingScript() {
-        return SqlEffect.isCommittingScript(sql);
+    /** Whether it is a COMMIT, or a script with one. */
+    public boolean commits() {
+        return effect != SqlEffect.READ && SqlEffect.commits(sql);
+    }
+
+    /** Whether MySQL and MariaDB commit the open transaction before it, as they do for DDL. */
+    public boolean commitsOnMySql() {
+        return effect != SqlEffect.READ && SqlEffect.commitsOnMySql(sql);
     }
 
     public List<String> localSettings() {

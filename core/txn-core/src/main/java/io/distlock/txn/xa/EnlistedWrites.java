@@ -142,17 +142,12 @@ final class EnlistedWrites {
 
     private void track(String sql, SqlEffect effect) {
         if (effect != SqlEffect.READ) {
-            warnIfCommitting(sql);
+            if (read(sql).commits()) {
+                problems.report(JtaProblem.COMMITTING_SCRIPT, database.name());
+            }
             written.add(read(sql));
             hasWritten = true;
             writeCount += read(sql).writes() ? 1 : 0;
-        }
-    }
-
-    /** The state of the session reveals a later commit, but not one that the first statement contains. */
-    private void warnIfCommitting(String sql) {
-        if (!hasWritten && read(sql).isCommittingScript()) {
-            problems.report(JtaProblem.COMMITTING_SCRIPT, database.name());
         }
     }
 

@@ -95,14 +95,44 @@ class SqlEffectTests {
     }
 
     @Test
-    void commitCountsOnlyAsAStatementOfAScript() {
-        assertThat(List.of("BEGIN; DELETE FROM item; COMMIT", "DELETE FROM item; -- done\n commit;"))
-                .allMatch(SqlEffect::isCommittingScript);
+    void commitCountsOnlyAsAStatement() {
+        assertThat(List.of(
+                        "COMMIT",
+                        "/* done */ commit work",
+                        "BEGIN; DELETE FROM item; COMMIT",
+                        "BEGIN; DELETE FROM item; END;",
+                        "DELETE FROM item; -- done\n commit;"))
+                .allMatch(SqlEffect::commits);
         assertThat(List.of(
                         "SELECT '; COMMIT'",
                         "SELECT 1 /* ; commit */;",
+                        "/* a */ UPDATE item SET n = 1 /* b */ -- commit",
+                        "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; END",
                         "CREATE PROCEDURE p() AS $$ BEGIN NULL; COMMIT; END $$"))
-                .noneMatch(SqlEffect::isCommittingScript);
+                .noneMatch(SqlEffect::commits);
+    }
+
+    @Test
+    void onlyListedStatementsCommitOnMySql() {
+        assertThat(List.of(
+                        "CREATE TABLE IF NOT EXISTS item (n INT)",
+                        "create table temporary_item (n INT)",
+                        "/* monthly */ TRUNCATE item",
+                        "DELETE FROM item;\nDROP TABLE item",
+                        "LOCK TABLES item WRITE",
+                        "START TRANSACTION",
+                        "BEGIN"))
+                .allMatch(SqlEffect::commitsOnMySql);
+        assertThat(List.of(
+                        "CREATE TEMPORARY TABLE item (n INT)",
+                        "CREATE OR REPLACE TEMPORARY TABLE item (n INT)",
+                        "drop /* scratch */ temporary table item",
+                        "DROP PREPARE query",
+                        "BEGIN NOT ATOMIC SELECT 1; END",
+                        "ANALYZE SELECT 1",
+                        "/* a */ UPDATE item SET n = /* b */ TRUNCATE(n, 0)",
+                        "INSERT INTO item VALUES ('; DROP TABLE item')"))
+                .noneMatch(SqlEffect::commitsOnMySql);
     }
 
     @Test

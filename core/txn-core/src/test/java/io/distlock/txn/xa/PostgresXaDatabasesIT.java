@@ -212,7 +212,7 @@ class PostgresXaDatabasesIT extends XaDatabasesTests {
         databases.startWithLogInOrders();
         manager().begin();
         databases.insertInBoth(28);
-        orders.execute("commit");
+        orders.execute("select $$a script that cannot be split$$; commit");
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> orders.execute("insert into entry (id) values (29)"))
                 .withMessageContaining(TransactionProblem.ENDED_BY_APPLICATION.tag());

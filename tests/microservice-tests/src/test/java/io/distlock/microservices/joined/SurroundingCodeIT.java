@@ -158,10 +158,11 @@ class SurroundingCodeIT {
             cases.put("a local setting in auto-commit mode is reported", this::autoCommittedLocalSetting);
             cases.put("a table that keeps its rows at a local commit is reported", this::tableForOneTransaction);
             cases.put(
-                    "a script that commits is reported",
+                    "SQL that commits is rejected",
                     service -> committingScript(service, JoinedProblem.COMMITTING_SCRIPT));
         } else {
             cases.put("Spring's incrementer does not repeat after a rollback", this::incrementer);
+            cases.put("DDL is rejected before it commits earlier work", this::ddl);
             cases.put("a lock after the snapshot is rejected", this::lockAfterSnapshot);
         }
         return Stream.of(order, stock).flatMap(service -> run(cases, service, output));
@@ -199,7 +200,7 @@ class SurroundingCodeIT {
         cases.put("a branch that lost its session commits nothing", this::lostSession);
         if (POSTGRES) {
             cases.put(
-                    "a script that commits is reported",
+                    "SQL that commits is rejected",
                     service -> committingScript(service, JtaProblem.COMMITTING_SCRIPT));
         }
         return run(cases, withJta, output);
@@ -414,9 +415,38 @@ class SurroundingCodeIT {
     }
 
     private void committingScript(OrdinaryService service, Problem problem) {
-        rollBack(service, () -> service.jdbc.execute("BEGIN; INSERT INTO entry VALUES ('a'); COMMIT"));
+        for (String sql : List.of("BEGIN; INSERT INTO entry VALUES ('b'); COMMIT", "COMMIT")) {
+            assertThatThrownBy(() -> commit(service, () -> {
+                        service.insert("a");
+                        service.jdbc.execute(sql);
+                    }))
+                    .isInstanceOf(RuntimeException.class);
+        }
 
-        assertThat(logged.get()).contains(problem.tag());
+        assertThat(service.entries()).isEmpty();
+        assertRejected(service, problem, () -> service.jdbc.execute("BEGIN; DELETE FROM entry; COMMIT"));
+    }
+
+    private void ddl(OrdinaryService service) {
+        Runnable create = () -> service.jdbc.execute("CREATE TABLE IF NOT EXISTS archive (n INT)");
+
+        rollBack(service, () -> {
+            service.insert("a");
+            assertThatThrownBy(create::run).hasMessageContaining(JoinedProblem.STATEMENT_REJECTED.tag());
+        });
+        assertThat(service.entries()).isEmpty();
+
+        commit(service, () -> {
+            service.insert("b");
+            service.in(Propagation.REQUIRES_NEW, create);
+        });
+        assertThat(service.entries()).containsExactly("b");
+    }
+
+    /** The rejection reaches the initiator, even if the code catches it. */
+    private static void assertRejected(OrdinaryService service, Problem problem, Runnable code) {
+        assertThatThrownBy(() -> commit(service, () -> assertThatThrownBy(code::run).hasMessageContaining(problem.tag())))
+                .hasStackTraceContaining(problem.tag());
     }
 
     private void sessionLock(OrdinaryService service) {

@@ -83,22 +83,17 @@ class DifferentialIT {
                     statement.execute("INSERT INTO note (name, body) VALUES ('b', 'new')");
                 }
             });
-            Consumer<Work> commitStatement = w -> {
-                w.insert("a");
-                w.jdbc().execute("COMMIT");
-            };
 
-            for (Consumer<Work> commit : List.of(commitThroughDriver, commitStatement)) {
-                Outcome committed = joined.run(w -> w.bean(Services.class).distributed(() -> commit.accept(w)));
-                Outcome rolledBack = joined.run(w -> w.bean(Services.class).distributed(() -> {
-                    commit.accept(w);
-                    w.decline();
-                }));
+            Outcome committed =
+                    joined.run(w -> w.bean(Services.class).distributed(() -> commitThroughDriver.accept(w)));
+            Outcome rolledBack = joined.run(w -> w.bean(Services.class).distributed(() -> {
+                commitThroughDriver.accept(w);
+                w.decline();
+            }));
 
-                assertThat(committed)
-                        .isEqualTo(new Outcome(List.of("a=new"), List.of("UnexpectedRollbackException"), List.of()));
-                assertThat(rolledBack.rows()).containsExactly("a=new");
-            }
+            assertThat(committed)
+                    .isEqualTo(new Outcome(List.of("a=new"), List.of("UnexpectedRollbackException"), List.of()));
+            assertThat(rolledBack.rows()).containsExactly("a=new");
             joined.run(w -> w.bean(Services.class).distributed(() -> {
                 w.insert("a");
                 w.decline();
@@ -106,7 +101,7 @@ class DifferentialIT {
 
             assertThat(output.getAll().lines())
                     .filteredOn(line -> line.contains(JoinedProblem.COMMITTED_EARLY.tag()))
-                    .hasSize(2);
+                    .hasSize(1);
         }
 
         private Connection driverConnection(Connection handle) throws SQLException {

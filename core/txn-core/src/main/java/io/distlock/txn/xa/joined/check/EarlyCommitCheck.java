@@ -7,7 +7,7 @@ import io.distlock.txn.xa.joined.StatementObserver;
 import java.sql.SQLException;
 
 /**
- * Reports work that the application commits itself, so that a rollback does not undo it.
+ * Rejects a statement that would commit a branch, and reports work that the application has committed in another way.
  *
  * @param work describes the transaction
  */
@@ -15,10 +15,16 @@ record EarlyCommitCheck(TransactionProblems problems, Object work) implements St
 
     @Override
     public void beforeStatement(Execution execution) throws SQLException {
-        if (execution.isInBranch()
-                && execution.text().isCommittingScript()
-                && DatabaseProduct.POSTGRESQL.isBehind(execution.connection())) {
+        if (!execution.isInBranch()) {
+            return;
+        }
+        if (execution.text().commits()) {
             problems.reportWithName(JoinedProblem.COMMITTING_SCRIPT);
+        }
+        if (execution.text().commitsOnMySql() && DatabaseProduct.MYSQL.isBehind(execution.connection())) {
+            // The state is that of the server's own rejection in an XA branch.
+            throw JoinedProblem.STATEMENT_REJECTED.rejection(
+                    message -> new SQLException(message, "XAE07"), work, "it would commit the earlier work");
         }
     }
 

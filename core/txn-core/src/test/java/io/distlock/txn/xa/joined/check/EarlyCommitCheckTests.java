@@ -1,6 +1,7 @@
 package io.distlock.txn.xa.joined.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.LoggedProblems;
@@ -23,22 +24,29 @@ class EarlyCommitCheckTests {
     private final FakeHandle handle = new FakeHandle(rig.pool());
 
     @Test
-    void scriptIsReportedOnlyIfItCommits() throws SQLException {
+    void scriptIsRejectedOnlyIfItCommits() throws SQLException {
         handle.run(check, "DELETE FROM note WHERE name = '; COMMIT'");
-        assertThat(logged.all()).isEmpty();
 
-        handle.run(check, SCRIPT);
-
-        assertThat(logged.of(JoinedProblem.COMMITTING_SCRIPT)).hasSize(1);
+        assertThatThrownBy(() -> handle.run(check, SCRIPT)).hasMessageContaining(JoinedProblem.COMMITTING_SCRIPT.tag());
     }
 
     @Test
-    void scriptIsNotReportedOutsideABranchOfPostgres() throws SQLException {
-        handle.joining = false;
-        handle.run(check, SCRIPT);
-        handle.joining = true;
+    void ddlIsRejectedOnlyOnMySql() throws SQLException {
+        handle.run(check, "TRUNCATE note");
         handle.product = "MySQL";
+
+        assertThatThrownBy(() -> handle.run(check, "TRUNCATE note"))
+                .isInstanceOf(SQLException.class)
+                .hasMessageContaining(JoinedProblem.STATEMENT_REJECTED.tag());
+    }
+
+    @Test
+    void independentWorkMayCommit() throws SQLException {
+        handle.joining = false;
+        handle.product = "MySQL";
+
         handle.run(check, SCRIPT);
+        handle.run(check, "TRUNCATE note");
 
         assertThat(logged.all()).isEmpty();
     }
