@@ -14,6 +14,7 @@ import io.distlock.lock.interceptor.operation.LockOperationSource;
 import io.distlock.lock.interceptor.operation.LockPointcut;
 import io.distlock.lock.interceptor.optimistic.OptimisticAttempts;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
+import io.distlock.spring.OwnLocks;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
@@ -31,7 +32,7 @@ import org.springframework.util.function.SingletonSupplier;
  * advisor, which may block. For publishers, {@code onLost = FAIL} cancels the work as INTERRUPT does, because a commit further in
  * cannot be refused otherwise. Thread-safe.
  */
-public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
+public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implements OwnLocks {
 
     private static final long serialVersionUID = 1L;
 
@@ -73,6 +74,11 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor {
     @Override
     public Advice getAdvice() {
         return advice.obtain();
+    }
+
+    @Override
+    public boolean areInTransaction() {
+        return annotatedLocks.kept().arePresent();
     }
 
     /** Runs an action as if it were a method with this annotation. */

@@ -65,6 +65,8 @@ final class Application implements AutoCloseable {
                         "distlock.initialize-schema=always",
                         // Runs are sequential, so a statement can only wait for its own branch, which never ends first.
                         "distlock.txn.lock-wait=1s",
+                        // Their session locks guard no rows.
+                        "distlock.diagnostics.warn=joined.session-lock-released",
                         "distlock.txn.timeout=100s")
                 .run();
     }

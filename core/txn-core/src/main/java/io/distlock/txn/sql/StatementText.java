@@ -81,6 +81,11 @@ public final class StatementText {
         return effect == SqlEffect.WRITE || !writtenTables().isEmpty();
     }
 
+    /** Whether it changes the application's rows, or calls a procedure. */
+    public boolean writesForApplication() {
+        return (writes() || isCall()) && !isBookkeeping();
+    }
+
     /** As {@link #writtenTables}, for the tables on whose rows its result depends. */
     public List<String> readTables() {
         return keysOf(tables().stream().flatMap(all -> all.tables().stream()

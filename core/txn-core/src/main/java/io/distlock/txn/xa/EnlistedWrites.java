@@ -145,6 +145,9 @@ final class EnlistedWrites {
             if (read(sql).commits()) {
                 problems.report(JtaProblem.COMMITTING_SCRIPT, database.name());
             }
+            if (writes != null && read(sql).writesForApplication()) {
+                writes.written(sql);
+            }
             written.add(read(sql));
             hasWritten = true;
             writeCount += read(sql).writes() ? 1 : 0;

@@ -33,8 +33,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
-import org.springframework.integration.support.locks.DefaultLockRegistry;
-import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -194,11 +192,6 @@ final class OrdinaryService {
             });
             filter.setOrder(Ordered.HIGHEST_PRECEDENCE);
             return filter;
-        }
-
-        @Bean
-        LockRegistry<?> otherLocks() {
-            return new DefaultLockRegistry();
         }
     }
 

@@ -67,14 +67,12 @@ class SurroundingCodeIT {
     private static OrdinaryService order;
     private static OrdinaryService stock;
     private static OrdinaryService withJta;
-    private static String logOfFirstRead;
-    private static String logOfFirstWrites;
 
     /** What the current case has logged. */
     private Supplier<String> logged = () -> "";
 
     @BeforeAll
-    static void start(CapturedOutput output) {
+    static void start() {
         cluster = new Cluster();
         String noOrder = "distlock.txn.http.targets.order.url=http://127.0.0.1:" + cluster.closedPort();
         stock = new OrdinaryService(cluster, "stock", ServiceMode.JOINED, noOrder);
@@ -85,12 +83,6 @@ class SurroundingCodeIT {
                 ServiceMode.JOINED,
                 "distlock.txn.http.targets.stock.url=" + Cluster.address(stock.context),
                 "distlock.txn.http.targets.account.url=" + Cluster.address(withJta.context));
-
-        commit(stock, () -> stock.jdbc.queryForList("SELECT id FROM entry"));
-        logOfFirstRead = output.getAll();
-        commit(stock, () -> stock.insert("a"));
-        commit(stock, () -> stock.insert("b"));
-        logOfFirstWrites = output.getAll();
     }
 
     @AfterAll
@@ -99,12 +91,15 @@ class SurroundingCodeIT {
     }
 
     @Test
-    void otherLockLibraryIsReportedOnceByACalledServiceThatWritesAndByItsCaller() {
-        assertThat(logOfFirstRead).doesNotContain(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
-        assertThat(logOfFirstWrites.lines())
-                .filteredOn(line -> line.contains(TransactionProblem.OTHER_LOCK_LIBRARY.tag()))
-                .hasSize(2)
-                .allMatch(line -> line.contains("[otherLocks]"));
+    void callUnderALockIsRejectedOnlyIfItWrites() {
+        ThrowingConsumer<Runnable> callUnderLock =
+                code -> Cluster.inTransaction(order.context, () -> underMonitor(() -> stock.runFor(order, code)));
+
+        callUnderLock.accept(() -> stock.jdbc.queryForList("SELECT id FROM entry"));
+        assertThatThrownBy(() -> callUnderLock.accept(() -> stock.insert("locked")))
+                .hasMessageContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
+
+        assertThat(stock.entries()).doesNotContain("locked");
     }
 
     @Test
@@ -138,6 +133,7 @@ class SurroundingCodeIT {
         cases.put("ShedLock's JDBC lock survives a rollback", this::shedLock);
         cases.put("an after-commit executor keeps its actions and its thread", this::afterCommitExecutor);
 
+        cases.put("a write under another lock is rejected", this::otherLock);
         cases.put("a commit on a second connection is reported", this::secondConnection);
         cases.put("independent work that misses a write is reported", this::missedWrite);
         cases.put("a missed write is also reported for a list of tables", this::missedWriteInList);
@@ -197,11 +193,11 @@ class SurroundingCodeIT {
         Map<String, ThrowingConsumer<OrdinaryService>> cases = new LinkedHashMap<>();
         cases.put("Hibernate's IDs do not repeat after a rollback", this::generatedIds);
         cases.put("an after-commit executor keeps its actions", this::afterCommitExecutor);
+        cases.put("a write under another lock is rejected", this::otherLock);
         cases.put("a branch that lost its session commits nothing", this::lostSession);
         if (POSTGRES) {
             cases.put(
-                    "SQL that commits is rejected",
-                    service -> committingScript(service, JtaProblem.COMMITTING_SCRIPT));
+                    "SQL that commits is rejected", service -> committingScript(service, JtaProblem.COMMITTING_SCRIPT));
         }
         return run(cases, withJta, output);
     }
@@ -427,6 +423,21 @@ class SurroundingCodeIT {
         assertRejected(service, problem, () -> service.jdbc.execute("BEGIN; DELETE FROM entry; COMMIT"));
     }
 
+    private void otherLock(OrdinaryService service) {
+        assertThatThrownBy(() -> commit(service, () -> underMonitor(() -> service.required(() -> service.insert("a")))))
+                .hasStackTraceContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
+        commit(service, () -> {
+            underMonitor(() -> service.jdbc.queryForList("SELECT id FROM entry"));
+            service.insert("b");
+        });
+
+        assertThat(service.entries()).containsExactly("b");
+    }
+
+    private static synchronized void underMonitor(Runnable code) {
+        code.run();
+    }
+
     private void ddl(OrdinaryService service) {
         Runnable create = () -> service.jdbc.execute("CREATE TABLE IF NOT EXISTS archive (n INT)");
 
@@ -445,7 +456,8 @@ class SurroundingCodeIT {
 
     /** The rejection reaches the initiator, even if the code catches it. */
     private static void assertRejected(OrdinaryService service, Problem problem, Runnable code) {
-        assertThatThrownBy(() -> commit(service, () -> assertThatThrownBy(code::run).hasMessageContaining(problem.tag())))
+        assertThatThrownBy(() ->
+                        commit(service, () -> assertThatThrownBy(code::run).hasMessageContaining(problem.tag())))
                 .hasStackTraceContaining(problem.tag());
     }
 

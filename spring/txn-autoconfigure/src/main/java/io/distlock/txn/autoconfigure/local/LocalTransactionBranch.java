@@ -12,6 +12,7 @@ import io.distlock.txn.autoconfigure.manager.ConnectionWork;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.autoconfigure.manager.UnboundEntityManagers;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.xa.EnlistingDataSource;
@@ -194,6 +195,9 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 taking.add(status);
                 check.methodBegun(status);
                 distributed.unseenWork(definition.isReadOnly());
+                if (!definition.isReadOnly() && distributed.transaction() instanceof AdoptingTransaction adopting) {
+                    adopting.writes().written(null);
+                }
                 AnnotatedMethod.sharing(definition).ifPresent(outer -> sameMethod.put(status, outer));
                 return status;
             }

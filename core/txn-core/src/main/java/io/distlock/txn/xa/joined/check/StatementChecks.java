@@ -18,6 +18,7 @@ public final class StatementChecks {
                 new SecondConnectionCheck(problems, work.openHandles()),
                 new SessionStateCheck(problems, work.context()::leavesCommitsToTransaction),
                 new EarlyCommitCheck(problems, work),
+                new WriteNotifier(work.transaction()),
                 new DependentCallCheck(work.transaction(), work::conflictsOf));
     }
 }

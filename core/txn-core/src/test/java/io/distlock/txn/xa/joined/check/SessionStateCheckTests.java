@@ -25,7 +25,7 @@ class SessionStateCheckTests {
     private final FakeHandle handle = new FakeHandle(rig.pool());
 
     @Test
-    void releaseOfALockIsReportedOnlyAfterAWrite() throws SQLException {
+    void releaseOfALockPreventsTheCommitOnlyAfterAWrite() throws SQLException {
         handle.branch.writes = 0;
         handle.run(check, "SELECT pg_advisory_unlock(1)");
         assertThat(logged.all()).isEmpty();
@@ -33,7 +33,8 @@ class SessionStateCheckTests {
         handle.branch.writes = 1;
         handle.run(check, "SELECT pg_advisory_unlock(1)");
 
-        assertThat(logged.of(JoinedProblem.SESSION_LOCK_RELEASED)).hasSize(1);
+        assertThat(rig.transaction().rollbackCause()).hasValueSatisfying(cause -> assertThat(cause)
+                .hasMessageContaining(JoinedProblem.SESSION_LOCK_RELEASED.tag()));
     }
 
     @Test
