@@ -16,6 +16,7 @@ import io.distlock.lock.interceptor.optimistic.OptimisticAttempts;
 import io.distlock.lock.interceptor.optimistic.SpringTransactions;
 import io.distlock.spring.OwnLocks;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +78,8 @@ public final class DistributedLockAdvisor extends AbstractPointcutAdvisor implem
     }
 
     @Override
-    public boolean areInTransaction() {
-        return annotatedLocks.kept().arePresent();
+    public BooleanSupplier watch() {
+        return annotatedLocks.kept().watch();
     }
 
     /** Runs an action as if it were a method with this annotation. */

@@ -1,8 +1,13 @@
 package io.distlock.spring;
 
-/** Lets transactions recognize distlock's locks, whose {@code unlock} looks like that of any other library in bytecode. */
+import java.util.function.BooleanSupplier;
+
+/** Lets transactions recognize distlock's locks, whose {@code unlock} can look like that of any other library in bytecode. */
 public interface OwnLocks {
 
-    /** Whether a transaction of the calling thread covers a handle or thread lock. */
-    boolean areInTransaction();
+    /** For an application without the lock starter. */
+    OwnLocks NONE = () -> () -> false;
+
+    /** Returns a test of whether the calling thread has a bound handle or thread lock now, or has requested one by the time of the test. */
+    BooleanSupplier watch();
 }

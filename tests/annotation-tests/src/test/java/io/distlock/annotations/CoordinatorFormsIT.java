@@ -341,6 +341,10 @@ class CoordinatorFormsIT {
         assertThat(insertAndReturn.apply(CompletableFuture.completedFuture("placed")))
                 .isCompletedWithValue("placed");
         assertThat(service.rows("future")).isOne();
+        assertThat(coordinator
+                        .call(OPTIONS, () -> CompletableFuture.completedStage("placed"))
+                        .toCompletableFuture())
+                .isCompletedWithValue("placed");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.distlock.diagnostics.catalog.TransactionProblem;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -23,7 +24,9 @@ public final class ReturnedFuture {
      */
     public static Optional<Throwable> failureOf(
             @Nullable Object result, String work, Function<String, RuntimeException> rejection) {
-        if (!(result instanceof Future<?> future)) {
+        // A minimal stage is a CompletableFuture that supports no method of Future.
+        Object readable = result instanceof CompletableFuture<?> stage ? stage.toCompletableFuture() : result;
+        if (!(readable instanceof Future<?> future)) {
             return Optional.empty();
         }
         if (!future.isDone()) {

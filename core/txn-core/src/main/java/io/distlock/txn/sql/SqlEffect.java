@@ -20,17 +20,20 @@ public enum SqlEffect {
     private static final Set<String> WRITES =
             words("insert update delete merge replace truncate create alter drop copy load");
 
-    private static final String GAP = "(?:\\s++|--[^\\n]*+|/\\*.*?\\*/)";
+    /** Whitespace, a comment, or the opening of one that MySQL executes. */
+    private static final String GAP = "(?:\\s++|(?:--|#)[^\\n]*+|/\\*M?!\\d*+|/\\*.*?\\*/)";
 
     private static final Pattern COMMIT = statement("commit");
-
-    /** PostgreSQL's synonym of COMMIT. It also closes a body that begins with {@code ATOMIC}. */
-    private static final Pattern END = statement("end(?= *+(?:;|\\z|work\\b|transaction\\b))");
+    private static final Pattern END = statement("end(?= *+(?:;|\\z|(?:work|transaction|and)\\b))");
+    private static final Pattern ATOMIC_BODY = Pattern.compile("\\bbegin\\s++atomic\\b", Pattern.CASE_INSENSITIVE);
 
     /** From MySQL's list "Statements That Cause an Implicit Commit". */
     private static final Pattern IMPLICIT_COMMIT = statement(
-            "(?:alter|rename|truncate|grant|revoke|flush|optimize|repair|(?:create|drop)(?! ++(?:or ++replace ++)?(?:temporary|prepare)\\b)"
-                    + "|(?:lock|check|analyze) ++tables?|start ++transaction|begin(?= *+(?:;|\\z|work\\b)))");
+            "(?:alter|rename|truncate|grant|revoke|flush|optimize|repair|install|uninstall|reset(?! ++persist)"
+                    + "|(?:create|drop)(?! ++(?:or ++replace ++)?(?:temporary|prepare)\\b)"
+                    + "|(?:lock|check|analyze) ++(?:(?:local|no_write_to_binlog) ++)?tables?|(?:cache|load) ++index"
+                    + "|set ++(?:password|(?:@@)?(?:session(?:\\.| ++))?autocommit *+:?= *+(?:1|on|true))"
+                    + "|start ++transaction|begin(?= *+(?:;|\\z|work\\b)))");
 
     /** Words that make a query lock, write, or run further statements. */
     private static final Set<String> NOT_IN_READS = words("insert update delete merge into nextval");
@@ -141,8 +144,12 @@ public enum SqlEffect {
 
     /** Whether it is a COMMIT, or a script with one. */
     static boolean commits(String sql) {
-        return hasStatement(sql, COMMIT)
-                || (hasStatement(sql, END) && !sql.toLowerCase(Locale.ROOT).contains("atomic"));
+        return hasStatement(sql, COMMIT);
+    }
+
+    /** Whether it has PostgreSQL's synonym of COMMIT. In other databases, END closes a block. */
+    static boolean endsOnPostgres(String sql) {
+        return hasStatement(sql, END) && !ATOMIC_BODY.matcher(sql).find();
     }
 
     /** Whether MySQL and MariaDB commit the open transaction before one of its statements. */
@@ -154,12 +161,19 @@ public enum SqlEffect {
     private static boolean hasStatement(String sql, Pattern beginning) {
         Matcher statement = beginning.matcher(sql);
         int last = sql.lastIndexOf(';');
-        for (int at = 0; at >= 0 && at <= last; at = endOfToken(sql, at)) {
+        for (int at = 0; at >= 0 && at <= last; at = endOfTokenOrLine(sql, at)) {
             if (sql.charAt(at) == ';' && statement.region(at + 1, sql.length()).lookingAt()) {
                 return true;
             }
         }
         return statement.reset().lookingAt();
+    }
+
+    /** The databases differ in what begins a comment, but a whole line that looks like one is one. */
+    private static int endOfTokenOrLine(String sql, int at) {
+        boolean isComment =
+                (at == 0 || sql.charAt(at - 1) == '\n') && (sql.startsWith("--", at) || sql.startsWith("# ", at));
+        return isComment ? sql.indexOf('\n', at) : endOfToken(sql, at);
     }
 
     /** @param words a pattern in which a space stands for whitespace or a comment */

@@ -1,5 +1,8 @@
 package io.distlock.txn.sql;
 
+import io.distlock.jdbc.DatabaseProduct;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -135,8 +138,10 @@ public final class StatementText {
     }
 
     /** Whether it is a COMMIT, or a script with one. */
-    public boolean commits() {
-        return effect != SqlEffect.READ && SqlEffect.commits(sql);
+    public boolean commitsOn(Connection connection) throws SQLException {
+        return effect != SqlEffect.READ
+                && (SqlEffect.commits(sql)
+                        || (SqlEffect.endsOnPostgres(sql) && DatabaseProduct.POSTGRESQL.isBehind(connection)));
     }
 
     /** Whether MySQL and MariaDB commit the open transaction before it, as they do for DDL. */

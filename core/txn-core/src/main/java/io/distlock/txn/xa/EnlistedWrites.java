@@ -14,6 +14,7 @@ import io.distlock.txn.sql.StatementText;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Objects;
@@ -135,18 +136,18 @@ final class EnlistedWrites {
         }
     }
 
-    private void beforeStatement(String sql, SqlEffect effect) {
+    private void beforeStatement(String sql, SqlEffect effect) throws SQLException {
         conflicts.check(Objects.requireNonNull(writes), database, connection, read(sql));
         track(sql, effect);
     }
 
-    private void track(String sql, SqlEffect effect) {
+    private void track(String sql, SqlEffect effect) throws SQLException {
         if (effect != SqlEffect.READ) {
-            if (read(sql).commits()) {
+            if (read(sql).commitsOn(connection)) {
                 problems.report(JtaProblem.COMMITTING_SCRIPT, database.name());
             }
             if (writes != null && read(sql).writesForApplication()) {
-                writes.written(sql);
+                writes.beforeWrite(sql).run();
             }
             written.add(read(sql));
             hasWritten = true;

@@ -100,16 +100,20 @@ class SqlEffectTests {
                         "COMMIT",
                         "/* done */ commit work",
                         "BEGIN; DELETE FROM item; COMMIT",
-                        "BEGIN; DELETE FROM item; END;",
+                        "--seed\nBEGIN; DELETE FROM item; COMMIT;",
+                        "# note\nCOMMIT",
                         "DELETE FROM item; -- done\n commit;"))
                 .allMatch(SqlEffect::commits);
         assertThat(List.of(
                         "SELECT '; COMMIT'",
                         "SELECT 1 /* ; commit */;",
                         "/* a */ UPDATE item SET n = 1 /* b */ -- commit",
-                        "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; END",
                         "CREATE PROCEDURE p() AS $$ BEGIN NULL; COMMIT; END $$"))
                 .noneMatch(SqlEffect::commits);
+        assertThat(List.of("BEGIN; DELETE FROM item /* atomic */; END;", "END AND CHAIN"))
+                .allMatch(SqlEffect::endsOnPostgres);
+        assertThat(SqlEffect.endsOnPostgres("CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT 1; END"))
+                .isFalse();
     }
 
     @Test
@@ -120,6 +124,11 @@ class SqlEffectTests {
                         "/* monthly */ TRUNCATE item",
                         "DELETE FROM item;\nDROP TABLE item",
                         "LOCK TABLES item WRITE",
+                        "# note\nCREATE TABLE item (n INT)",
+                        "/*!40000 ALTER TABLE item DISABLE KEYS */",
+                        "ANALYZE LOCAL TABLE item",
+                        "SET autocommit=1",
+                        "SET @@session.autocommit = ON",
                         "START TRANSACTION",
                         "BEGIN"))
                 .allMatch(SqlEffect::commitsOnMySql);
@@ -128,6 +137,9 @@ class SqlEffectTests {
                         "CREATE OR REPLACE TEMPORARY TABLE item (n INT)",
                         "drop /* scratch */ temporary table item",
                         "DROP PREPARE query",
+                        "CREATE /*!32302 TEMPORARY */ TABLE item (n INT)",
+                        "SET autocommit = 0",
+                        "SET @autocommit = 1",
                         "BEGIN NOT ATOMIC SELECT 1; END",
                         "ANALYZE SELECT 1",
                         "/* a */ UPDATE item SET n = /* b */ TRUNCATE(n, 0)",

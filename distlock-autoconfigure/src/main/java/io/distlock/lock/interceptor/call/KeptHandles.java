@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,9 @@ public final class KeptHandles {
 
     @SuppressWarnings("ThreadLocalUsage") // each application has its own
     private final ThreadLocal<@Nullable Map<LockKey, Kept>> ofThread = new ThreadLocal<>();
+
+    @SuppressWarnings("ThreadLocalUsage") // each application has its own
+    private final ThreadLocal<AtomicLong> requests = ThreadLocal.withInitial(AtomicLong::new);
 
     private final AnnotatedLocks annotatedLocks;
 
@@ -96,6 +100,9 @@ public final class KeptHandles {
 
     /** Lets a request reenter the locks that only this thread's transactions still hold, until the scope is closed. */
     public LockContext.Scope bind(LockRequest request, Duration waitTime) {
+        if (!LockedCall.isAcquiring()) {
+            requests.get().incrementAndGet();
+        }
         Map<LockKey, Kept> kept = ofThread.get();
         if (kept == null) {
             return NOTHING;
@@ -108,6 +115,14 @@ public final class KeptHandles {
             }
         }
         return context.attach();
+    }
+
+    /** See {@link io.distlock.spring.OwnLocks#watch}. */
+    public BooleanSupplier watch() {
+        AtomicLong count = requests.get();
+        long before = count.get();
+        boolean isBound = !LockContext.current().handles().stream().allMatch(annotatedLocks::contains);
+        return () -> isBound || count.get() != before;
     }
 
     /** Whether this thread has any. */

@@ -103,7 +103,7 @@ final class OrdinaryService {
             code.run();
             return;
         }
-        context.getBean(Handler.class).next = code;
+        prepare(code);
         caller.context
                 .getBean(RestClient.Builder.class)
                 .build()
@@ -111,6 +111,11 @@ final class OrdinaryService {
                 .uri(Cluster.address(context) + "/work")
                 .retrieve()
                 .toBodilessEntity();
+    }
+
+    /** Sets the code of the next request to {@code /work}. */
+    void prepare(Runnable code) {
+        context.getBean(Handler.class).next = code;
     }
 
     void insert(String id) {

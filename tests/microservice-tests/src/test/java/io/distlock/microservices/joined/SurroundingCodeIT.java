@@ -54,6 +54,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
+import org.springframework.web.reactive.function.client.WebClient;
 
 /** Code that takes a local commit for a commit, or a connection for one session, in the initiator and in a called service. */
 @Tag("database")
@@ -100,6 +101,22 @@ class SurroundingCodeIT {
                 .hasMessageContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
 
         assertThat(stock.entries()).doesNotContain("locked");
+    }
+
+    /** The response arrives on another thread. */
+    @Test
+    void blockingWebClientUnderALockIsRejected() {
+        WebClient client = order.context.getBean(WebClient.Builder.class).build();
+        stock.prepare(() -> stock.insert("reactive"));
+
+        assertThatThrownBy(() -> Cluster.inTransaction(
+                        order.context,
+                        () -> underMonitor(() -> client.post()
+                                .uri(Cluster.address(stock.context) + "/work")
+                                .retrieve()
+                                .toBodilessEntity()
+                                .block())))
+                .hasMessageContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
     }
 
     @Test

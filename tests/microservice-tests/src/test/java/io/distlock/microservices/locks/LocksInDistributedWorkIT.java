@@ -10,6 +10,8 @@ import io.distlock.diagnostics.catalog.LockProblem;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockNotAcquiredException;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.ReleaseTime;
+import io.distlock.lock.concurrent.ThreadLocks;
 import io.distlock.lock.memory.MemoryLockStore;
 import io.distlock.lock.spi.ForwardingLockStore;
 import io.distlock.lock.spi.LockStore;
@@ -24,6 +26,7 @@ import io.distlock.txn.tcc.Try;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -121,6 +124,26 @@ class LocksInDistributedWorkIT {
                 .hasCauseInstanceOf(LockNotAcquiredException.class)));
 
         sale.run();
+    }
+
+    /** The first write precedes the lock, as it does if the lock is busy. */
+    @ParameterizedTest
+    @EnumSource(names = {"JOINED", "JTA"})
+    void ourLockIsNotTakenForThatOfAnotherLibrary(ServiceMode mode) {
+        Instance instance = mode == ServiceMode.JTA ? jta : joined;
+        Lock lock = ThreadLocks.of(instance.locks).get(stock.withRelease(ReleaseTime.AFTER_METHOD));
+        int before = instance.sales();
+
+        instance.methods.distributed(() -> {
+            try {
+                instance.sell();
+                lock.lock();
+            } finally {
+                lock.unlock();
+            }
+        });
+
+        assertThat(instance.sales()).isEqualTo(before + 1);
     }
 
     private static void assertRejectedOnInnoDb(@Nullable Throwable failure) {

@@ -11,6 +11,8 @@ import java.util.Map;
 /** Finds the locks that the frames of this thread will release. Reads each class once. Thread-safe. */
 final class HeldLocks extends ClassValue<Map<String, List<Call>>> {
 
+    record Held(String frame, Kind kind) {}
+
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private static final String REGISTRIES = "org.springframework.integration.support.locks.";
@@ -26,18 +28,16 @@ final class HeldLocks extends ClassValue<Map<String, List<Call>>> {
         this.application = packages.stream().map(name -> name + ".").toList();
     }
 
-    /** Returns the frame of each lock, beginning with the innermost. */
-    List<String> now(boolean includesUnknown) {
-        List<String> frames = new ArrayList<>(0);
+    /** Returns them, beginning with the innermost. */
+    List<Held> now() {
+        List<Held> locks = new ArrayList<>(0);
         STACK.forEach(frame -> {
             Map<String, List<Call>> methods = get(frame.getDeclaringClass());
-            for (Kind lock : methods.isEmpty() ? List.<Kind>of() : locksOf(frame, methods)) {
-                if (includesUnknown || lock != Kind.UNKNOWN) {
-                    frames.add(frame.toString());
-                }
+            if (!methods.isEmpty()) {
+                locksOf(frame, methods).forEach(kind -> locks.add(new Held(frame.toString(), kind)));
             }
         });
-        return frames;
+        return locks;
     }
 
     @Override

@@ -40,6 +40,10 @@ final class LockReader extends ClassReader {
     private record Range(Label start, Label end, Label handler) {}
 
     private final Map<String, List<Call>> methods = new HashMap<>();
+
+    /** The methods that only release a lock. A call of one counts as that unlock. */
+    private final Map<String, Kind> helpers = new HashMap<>();
+
     private final boolean countsEveryLock;
     private int offset;
 
@@ -76,6 +80,9 @@ final class LockReader extends ClassReader {
             }
         };
         accept(visitor, SKIP_FRAMES);
+        if (!helpers.isEmpty()) {
+            accept(visitor, SKIP_FRAMES); // a helper can follow its callers
+        }
         return methods;
     }
 
@@ -92,6 +99,12 @@ final class LockReader extends ClassReader {
         /** The handlers that are being read, with the variable of their exception once it is stored. */
         private final Map<Label, Integer> open = new HashMap<>();
 
+        /** The handler that has just begun. Only that of a synchronized block exits a monitor before it does anything else. */
+        private @Nullable Label begun;
+
+        private @Nullable Kind released;
+        private boolean takesLock;
+        private String lastCall = "";
         private int line = -1;
         private int lastVariable = -1;
 
@@ -113,6 +126,7 @@ final class LockReader extends ClassReader {
             offsets.put(label, offset);
             if (ranges.stream().anyMatch(range -> range.handler().equals(label))) {
                 open.put(label, -1);
+                begun = label;
             }
         }
 
@@ -133,24 +147,24 @@ final class LockReader extends ClassReader {
         public void visitInsn(int opcode) {
             if (opcode == Opcodes.ATHROW) {
                 open.values().removeAll(Collections.singleton(lastVariable));
-            } else if (opcode == Opcodes.MONITORENTER) {
-                open.clear(); // a handler that takes a lock releases that one, and not one of its block
-            } else if (opcode == Opcodes.MONITOREXIT && countsEveryLock) {
-                unlocks(Kind.OTHER);
+            } else if (opcode == Opcodes.MONITOREXIT && countsEveryLock && begun != null) {
+                unlocking.put(begun, Kind.OTHER);
             }
+            begun = null;
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
-            boolean isUnlock = UNLOCK.matcher(method).matches() && !owner.endsWith("$ReadLock");
-            if ((isUnlock && LIBRARY.matcher(owner).lookingAt())
-                    || (method.equals("release") && CURATOR.matcher(owner).matches())) {
-                unlocks(Kind.OTHER);
-            } else if (isUnlock && countsEveryLock) {
-                unlocks(JDK.matcher(owner).lookingAt() ? Kind.OTHER : Kind.UNKNOWN);
+            Kind kind = releasedBy(owner, method, descriptor);
+            if (kind != null) {
+                released = kind;
+                open.keySet().forEach(handler -> unlocking.putIfAbsent(handler, kind));
             } else if (LOCK.matcher(method).matches() && !descriptor.endsWith("Lock;")) { // not the view of readLock()
-                open.clear();
+                takesLock = true;
+                open.clear(); // a handler that takes a lock releases that one, and not one of its block
             }
+            begun = null;
+            lastCall = method;
             calls.add(new Call(offset, line, List.of()));
         }
 
@@ -160,10 +174,30 @@ final class LockReader extends ClassReader {
                 calls.replaceAll(call -> new Call(call.offset(), call.line(), locksAt(call.offset())));
                 methods.put(name, calls);
             }
+            if (released != null && !takesLock && unlocking.isEmpty()) {
+                helpers.put(name, released);
+            }
         }
 
-        private void unlocks(Kind kind) {
-            open.keySet().forEach(handler -> unlocking.putIfAbsent(handler, kind));
+        /** Null unless the call releases an exclusive lock that may be another library's. */
+        private @Nullable Kind releasedBy(String owner, String method, String descriptor) {
+            if (method.equals("release") && CURATOR.matcher(owner).matches()) {
+                return Kind.OTHER;
+            }
+            if (owner.equals(getClassName()) && helpers.containsKey(method + descriptor)) {
+                return helpers.get(method + descriptor);
+            }
+            if (!UNLOCK.matcher(method).matches()
+                    || owner.startsWith("io/distlock/lock/")
+                    || owner.endsWith("$ReadLock")
+                    || lastCall.equals("readLock")) {
+                return null;
+            }
+            if (LIBRARY.matcher(owner).lookingAt()) {
+                return Kind.OTHER;
+            }
+            Kind kind = JDK.matcher(owner).lookingAt() ? Kind.OTHER : Kind.UNKNOWN;
+            return countsEveryLock ? kind : null;
         }
 
         private List<Kind> locksAt(int at) {

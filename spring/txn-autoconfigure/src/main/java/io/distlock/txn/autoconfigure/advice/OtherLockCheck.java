@@ -3,12 +3,15 @@ package io.distlock.txn.autoconfigure.advice;
 import io.distlock.diagnostics.BoundedSet;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.spring.OwnLocks;
+import io.distlock.txn.autoconfigure.advice.HeldLocks.Held;
+import io.distlock.txn.autoconfigure.advice.LockReader.Kind;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.engine.AdoptingTransaction;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -26,53 +29,63 @@ record OtherLockCheck(HeldLocks locks, OwnLocks ownLocks) implements Transaction
         ThreadTransaction thread = ThreadTransaction.current().orElse(null);
         if (failure == null && thread != null && thread.transaction() instanceof AdoptingTransaction transaction) {
             Observer observer = new Observer(this, thread);
-            transaction.writes().observe(observer::written);
+            transaction.writes().observe(observer::beforeWrite);
             var unused = thread.joined(observer, () -> observer);
         }
     }
 
-    /** Confined to the thread of the transaction. It ignores the calls of others. */
+    /** Reads only the stack of the transaction's thread. The response to a call may arrive on another. */
     private static final class Observer implements JoinedResource {
 
-        private final OtherLockCheck check;
+        private static final Runnable NOTHING = () -> {};
+
+        private final HeldLocks locks;
+        private final BooleanSupplier usesOwnLocks;
         private final ThreadTransaction thread;
 
         /** A loop walks the stack once. */
         private final BoundedSet<String> checked = new BoundedSet<>(STATEMENTS_MAX);
 
-        /** The most locks around one write, by whether those of an unknown kind have counted. */
-        private final Map<Boolean, List<String>> most = new HashMap<>();
+        private final Set<List<Held>> aroundWrites = ConcurrentHashMap.newKeySet();
 
         Observer(OtherLockCheck check, ThreadTransaction thread) {
-            this.check = check;
+            this.locks = check.locks();
+            this.usesOwnLocks = check.ownLocks().watch();
             this.thread = thread;
         }
 
-        void written(@Nullable String sql) {
+        Runnable beforeWrite(@Nullable String sql) {
             if ((sql != null && checked.contains(sql))
                     || !thread.equals(ThreadTransaction.current().orElse(null))) {
-                return;
+                return NOTHING;
             }
             if (sql != null) {
                 checked.offer(sql);
             }
-            boolean includesUnknown = !check.ownLocks().areInTransaction();
-            List<String> held = check.locks().now(includesUnknown);
-            if (held.size() > most.getOrDefault(includesUnknown, List.of()).size()) {
-                most.put(includesUnknown, held);
-            }
+            List<Held> held = locks.now();
+            return held.isEmpty() ? NOTHING : () -> aroundWrites.add(held);
         }
 
         @Override
         public void beforeVotes() {
-            most.forEach((includesUnknown, held) -> {
-                int enclosing = thread.isCoordinated()
-                        ? check.locks().now(includesUnknown).size()
-                        : 0;
-                if (held.size() > enclosing) {
-                    thread.problems().reportAtCommit(TransactionProblem.OTHER_LOCK_LIBRARY, held.get(0));
-                }
-            });
+            if (aroundWrites.isEmpty()) {
+                return;
+            }
+            int enclosing = thread.isCoordinated() ? others(locks.now()).size() : 0;
+            aroundWrites.stream()
+                    .map(this::others)
+                    .filter(held -> held.size() > enclosing)
+                    .findAny()
+                    .ifPresent(held -> thread.problems()
+                            .reportAtCommit(
+                                    TransactionProblem.OTHER_LOCK_LIBRARY,
+                                    held.get(0).frame()));
+        }
+
+        private List<Held> others(List<Held> held) {
+            return usesOwnLocks.getAsBoolean()
+                    ? held.stream().filter(lock -> lock.kind() == Kind.OTHER).toList()
+                    : held;
         }
     }
 }

@@ -196,7 +196,7 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 check.methodBegun(status);
                 distributed.unseenWork(definition.isReadOnly());
                 if (!definition.isReadOnly() && distributed.transaction() instanceof AdoptingTransaction adopting) {
-                    adopting.writes().written(null);
+                    adopting.writes().beforeWrite(null).run();
                 }
                 AnnotatedMethod.sharing(definition).ifPresent(outer -> sameMethod.put(status, outer));
                 return status;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -40,6 +41,7 @@ class OtherLockTests {
                 Named.of("synchronized block", OtherLockTests::synchronizedBlock),
                 Named.of("Lock", work -> locked(new ReentrantLock(), work)),
                 Named.of("wrapper", OtherLockTests::wrapped),
+                Named.of("helper", OtherLockTests::releasedByHelper),
                 Named.of("registry", ThrowingConsumer.of(work -> new DefaultLockRegistry()
                         .executeLocked("pen", work::run))));
     }
@@ -81,7 +83,7 @@ class OtherLockTests {
 
     @Test
     void writeBesideALockOfTheSameMethodPasses() {
-        ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+        ReadWriteLock lock = new ReentrantReadWriteLock();
 
         runner.run(context -> {
             commit(context, () -> {
@@ -140,6 +142,25 @@ class OtherLockTests {
     }
 
     private static void releaseLock() {}
+
+    private static void releasedByHelper(Runnable work) {
+        ReentrantLock lock = new ReentrantLock();
+        try {
+            lock.lock();
+            work.run();
+        } finally {
+            synchronized (MONITOR) {
+                assertThat(lock.isLocked()).isTrue();
+            }
+            cleanUp(lock);
+        }
+    }
+
+    private static void cleanUp(ReentrantLock lock) {
+        if (lock.isHeldByCurrentThread()) {
+            lock.unlock();
+        }
+    }
 
     private static void commit(ApplicationContext context, Runnable work) {
         ThrowingConsumer.<Runnable>of(each -> JoinedApplication.commit(context, each))

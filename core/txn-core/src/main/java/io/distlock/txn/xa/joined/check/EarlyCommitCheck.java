@@ -18,7 +18,7 @@ record EarlyCommitCheck(TransactionProblems problems, Object work) implements St
         if (!execution.isInBranch()) {
             return;
         }
-        if (execution.text().commits()) {
+        if (execution.text().commitsOn(execution.connection())) {
             problems.reportWithName(JoinedProblem.COMMITTING_SCRIPT);
         }
         if (execution.text().commitsOnMySql() && DatabaseProduct.MYSQL.isBehind(execution.connection())) {

@@ -12,7 +12,7 @@ record WriteNotifier(Transaction transaction) implements StatementObserver {
         if (execution.isInBranch()
                 && execution.text().writesForApplication()
                 && transaction instanceof AdoptingTransaction adopting) {
-            adopting.writes().written(execution.text().sql());
+            adopting.writes().beforeWrite(execution.text().sql()).run();
         }
     }
 }

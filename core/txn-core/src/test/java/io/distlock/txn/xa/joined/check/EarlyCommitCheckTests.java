@@ -41,6 +41,16 @@ class EarlyCommitCheckTests {
     }
 
     @Test
+    void endCommitsOnlyOnPostgres() throws SQLException {
+        String block = "BEGIN DELETE FROM note; END;";
+        handle.product = "MariaDB";
+        handle.run(check, block);
+        handle.product = "PostgreSQL";
+
+        assertThatThrownBy(() -> handle.run(check, block)).hasMessageContaining(JoinedProblem.COMMITTING_SCRIPT.tag());
+    }
+
+    @Test
     void independentWorkMayCommit() throws SQLException {
         handle.joining = false;
         handle.product = "MySQL";
