@@ -32,7 +32,7 @@ public enum SqlEffect {
             "(?:alter|rename|truncate|grant|revoke|flush|optimize|repair|install|uninstall|reset(?! ++persist)"
                     + "|(?:create|drop)(?! ++(?:or ++replace ++)?(?:temporary|prepare)\\b)"
                     + "|(?:lock|check|analyze) ++(?:(?:local|no_write_to_binlog) ++)?tables?|(?:cache|load) ++index"
-                    + "|set ++(?:password|(?:@@)?(?:session(?:\\.| ++))?autocommit *+:?= *+(?:1|on|true))"
+                    + "|set ++(?:password|(?:@@)?(?:(?:session|local)(?:\\.| ++))?autocommit *+:?= *+(?:1|on|true))"
                     + "|start ++transaction|begin(?= *+(?:;|\\z|work\\b)))");
 
     /** Words that make a query lock, write, or run further statements. */

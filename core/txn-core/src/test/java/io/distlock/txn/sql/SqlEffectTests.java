@@ -128,6 +128,7 @@ class SqlEffectTests {
                         "/*!40000 ALTER TABLE item DISABLE KEYS */",
                         "ANALYZE LOCAL TABLE item",
                         "SET autocommit=1",
+                        "SET LOCAL autocommit=1",
                         "SET @@session.autocommit = ON",
                         "START TRANSACTION",
                         "BEGIN"))

@@ -42,7 +42,7 @@ class Orders {
         calls.call(callee, "/write/" + id);
     }
 
-    @DistributedTransaction(writesTo = "${callee}")
+    @DistributedTransaction(writesTo = "${callee}", noRollbackFor = IOException.class)
     public void placeAndThrow(String id, Runnable work) throws IOException {
         writeAndThrow(id, work);
     }

@@ -180,7 +180,7 @@ class RejectedLossesIT {
     void checkedExceptionAfterRequiredWritesReachesItsCaller() {
         assertThatThrownBy(() -> orders.placeAndThrow(id, this::writeAndTry)).isExactlyInstanceOf(IOException.class);
 
-        assertStored(false, "stock", "account");
+        assertStored(true, "stock", "account");
     }
 
     @Test

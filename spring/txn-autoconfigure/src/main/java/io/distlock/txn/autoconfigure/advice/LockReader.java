@@ -5,13 +5,16 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.Handle;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
@@ -22,10 +25,13 @@ import org.springframework.util.ClassUtils;
 final class LockReader extends ClassReader {
 
     private static final Pattern LOCK = Pattern.compile("(?i)(try|read|write)*lock(Interruptibly)?|acquire");
-    private static final Pattern UNLOCK = Pattern.compile("(?i)(force)?unlock(Async|Write)?|releaseLock");
+    private static final Pattern UNLOCK = Pattern.compile("(?i)(force)?unlock(Async|Read|Write)?|releaseLock");
     private static final Pattern LIBRARY = Pattern.compile("org/redisson/|com/baomidou/lock/");
     private static final Pattern CURATOR = Pattern.compile("org/apache/curator/.*/InterProcess.*(Lock|Mutex)");
     private static final Pattern JDK = Pattern.compile("java/util/concurrent/locks/(Reentrant|Stamped)");
+
+    /** A helper can follow its callers, so each level of helpers needs another pass. */
+    private static final int PASSES_MAX = 5;
 
     enum Kind {
         /** A monitor, or a lock of the JDK or a known library. */
@@ -43,6 +49,9 @@ final class LockReader extends ClassReader {
 
     /** The methods that only release a lock. A call of one counts as that unlock. */
     private final Map<String, Kind> helpers = new HashMap<>();
+
+    /** The methods that only acquire one. */
+    private final Set<String> acquirers = new HashSet<>();
 
     private final boolean countsEveryLock;
     private int offset;
@@ -79,9 +88,13 @@ final class LockReader extends ClassReader {
                 return new MethodReader(name + descriptor, countsEveryLock && (access & Opcodes.ACC_SYNCHRONIZED) != 0);
             }
         };
-        accept(visitor, SKIP_FRAMES);
-        if (!helpers.isEmpty()) {
-            accept(visitor, SKIP_FRAMES); // a helper can follow its callers
+        for (int pass = 0; pass < PASSES_MAX; pass++) {
+            List<Object> before = List.of(Map.copyOf(helpers), Set.copyOf(acquirers));
+            methods.clear();
+            accept(visitor, SKIP_FRAMES);
+            if (before.equals(List.of(helpers, acquirers))) {
+                break;
+            }
         }
         return methods;
     }
@@ -103,8 +116,12 @@ final class LockReader extends ClassReader {
         private @Nullable Label begun;
 
         private @Nullable Kind released;
+        private @Nullable Kind releasedByLambda;
         private boolean takesLock;
-        private String lastCall = "";
+
+        /** Whether it releases in a {@code finally} block of its own, or may leave that to the end of the transaction. */
+        private boolean timesRelease;
+
         private int line = -1;
         private int lastVariable = -1;
 
@@ -155,17 +172,25 @@ final class LockReader extends ClassReader {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
-            Kind kind = releasedBy(owner, method, descriptor);
+            Kind kind = method.equals("forEach") ? releasedByLambda : releasedBy(owner, method, descriptor);
             if (kind != null) {
                 released = kind;
                 open.keySet().forEach(handler -> unlocking.putIfAbsent(handler, kind));
-            } else if (LOCK.matcher(method).matches() && !descriptor.endsWith("Lock;")) { // not the view of readLock()
+            } else if (acquires(owner, method, descriptor)) {
                 takesLock = true;
                 open.clear(); // a handler that takes a lock releases that one, and not one of its block
             }
+            timesRelease |= (kind != null && !open.isEmpty()) || method.equals("registerSynchronization");
+            releasedByLambda = null;
             begun = null;
-            lastCall = method;
             calls.add(new Call(offset, line, List.of()));
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String method, String descriptor, Handle factory, Object... arguments) {
+            releasedByLambda = arguments.length > 1 && arguments[1] instanceof Handle target
+                    ? releasedBy(target.getOwner(), target.getName(), target.getDesc())
+                    : null;
         }
 
         @Override
@@ -174,12 +199,22 @@ final class LockReader extends ClassReader {
                 calls.replaceAll(call -> new Call(call.offset(), call.line(), locksAt(call.offset())));
                 methods.put(name, calls);
             }
-            if (released != null && !takesLock && unlocking.isEmpty()) {
+            helpers.remove(name);
+            acquirers.remove(name);
+            if (released != null && !takesLock && !timesRelease) {
                 helpers.put(name, released);
+            } else if (released == null && takesLock) {
+                acquirers.add(name);
             }
         }
 
-        /** Null unless the call releases an exclusive lock that may be another library's. */
+        /** Not the view that {@code readLock()} returns, nor the read lock that Kotlin's {@code write} takes again before it unlocks. */
+        private boolean acquires(String owner, String method, String descriptor) {
+            return (LOCK.matcher(method).matches() && !descriptor.endsWith("Lock;") && !owner.endsWith("$ReadLock"))
+                    || (owner.equals(getClassName()) && acquirers.contains(method + descriptor));
+        }
+
+        /** Null unless the call releases a lock that may be another library's. The name alone counts only in a {@code finally} block. */
         private @Nullable Kind releasedBy(String owner, String method, String descriptor) {
             if (method.equals("release") && CURATOR.matcher(owner).matches()) {
                 return Kind.OTHER;
@@ -187,17 +222,16 @@ final class LockReader extends ClassReader {
             if (owner.equals(getClassName()) && helpers.containsKey(method + descriptor)) {
                 return helpers.get(method + descriptor);
             }
-            if (!UNLOCK.matcher(method).matches()
-                    || owner.startsWith("io/distlock/lock/")
-                    || owner.endsWith("$ReadLock")
-                    || lastCall.equals("readLock")) {
+            if (!UNLOCK.matcher(method).matches() || (owner + descriptor).contains("io/distlock/lock/")) {
                 return null;
             }
             if (LIBRARY.matcher(owner).lookingAt()) {
                 return Kind.OTHER;
             }
-            Kind kind = JDK.matcher(owner).lookingAt() ? Kind.OTHER : Kind.UNKNOWN;
-            return countsEveryLock ? kind : null;
+            if (!countsEveryLock || (open.isEmpty() && !owner.startsWith("java/util/concurrent/locks/"))) {
+                return null;
+            }
+            return JDK.matcher(owner).lookingAt() ? Kind.OTHER : Kind.UNKNOWN;
         }
 
         private List<Kind> locksAt(int at) {

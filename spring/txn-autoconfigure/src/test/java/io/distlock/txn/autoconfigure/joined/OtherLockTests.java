@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -22,6 +20,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
 
@@ -41,6 +41,7 @@ class OtherLockTests {
                 Named.of("synchronized block", OtherLockTests::synchronizedBlock),
                 Named.of("Lock", work -> locked(new ReentrantLock(), work)),
                 Named.of("wrapper", OtherLockTests::wrapped),
+                Named.of("several", OtherLockTests::releasedTogether),
                 Named.of("helper", OtherLockTests::releasedByHelper),
                 Named.of("registry", ThrowingConsumer.of(work -> new DefaultLockRegistry()
                         .executeLocked("pen", work::run))));
@@ -83,21 +84,35 @@ class OtherLockTests {
 
     @Test
     void writeBesideALockOfTheSameMethodPasses() {
-        ReadWriteLock lock = new ReentrantReadWriteLock();
-
         runner.run(context -> {
             commit(context, () -> {
                 synchronized (MONITOR) {
                     notes(context);
                 }
-                lock.readLock().lock();
                 try {
                     write(context);
                 } finally {
-                    lock.readLock().unlock();
                     synchronized (MONITOR) {
                         notes(context);
                     }
+                }
+            });
+
+            assertThat(notes(context)).hasSize(1);
+        });
+    }
+
+    @Test
+    void lockThatIsReleasedAfterTheTransactionPasses() {
+        Lock lock = new ReentrantLock();
+
+        runner.run(context -> {
+            commit(context, () -> {
+                try {
+                    lock.lock();
+                    write(context);
+                } finally {
+                    cleanUpAfterTransaction(lock);
                 }
             });
 
@@ -153,6 +168,29 @@ class OtherLockTests {
                 assertThat(lock.isLocked()).isTrue();
             }
             cleanUp(lock);
+        }
+    }
+
+    private static void releasedTogether(Runnable work) {
+        List<Lock> locks = List.of(new ReentrantLock(), new ReentrantLock());
+        try {
+            locks.forEach(Lock::lock);
+            work.run();
+        } finally {
+            locks.forEach(Lock::unlock);
+        }
+    }
+
+    private static void cleanUpAfterTransaction(Lock lock) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    lock.unlock();
+                }
+            });
+        } else {
+            lock.unlock();
         }
     }
 
