@@ -129,6 +129,7 @@ class LocksInDistributedWorkIT {
     /** The first write precedes the lock, as it does if the lock is busy. */
     @ParameterizedTest
     @EnumSource(names = {"JOINED", "JTA"})
+    @SuppressWarnings("LockNotBeforeTry") // applications do that too
     void ourLockIsNotTakenForThatOfAnotherLibrary(ServiceMode mode) {
         Instance instance = mode == ServiceMode.JTA ? jta : joined;
         Lock lock = ThreadLocks.of(instance.locks).get(stock.withRelease(ReleaseTime.AFTER_METHOD));

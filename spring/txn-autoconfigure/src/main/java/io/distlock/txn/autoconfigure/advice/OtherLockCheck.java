@@ -37,8 +37,6 @@ record OtherLockCheck(HeldLocks locks, OwnLocks ownLocks) implements Transaction
     /** Reads only the stack of the transaction's thread. The response to a call may arrive on another. */
     private static final class Observer implements JoinedResource {
 
-        private static final Runnable NOTHING = () -> {};
-
         private final HeldLocks locks;
         private final BooleanSupplier usesOwnLocks;
         private final ThreadTransaction thread;
@@ -57,13 +55,13 @@ record OtherLockCheck(HeldLocks locks, OwnLocks ownLocks) implements Transaction
         Runnable beforeWrite(@Nullable String sql) {
             if ((sql != null && checked.contains(sql))
                     || !thread.equals(ThreadTransaction.current().orElse(null))) {
-                return NOTHING;
+                return () -> {};
             }
             if (sql != null) {
                 checked.offer(sql);
             }
             List<Held> held = locks.now();
-            return held.isEmpty() ? NOTHING : () -> aroundWrites.add(held);
+            return held.isEmpty() ? () -> {} : () -> aroundWrites.add(held);
         }
 
         @Override
