@@ -796,8 +796,6 @@
               <buildNumberPropertyName>build.commit</buildNumberPropertyName>
               <getRevisionOnlyOnce>true</getRevisionOnlyOnce>
               <revisionOnScmFailure>unknown</revisionOnScmFailure>
-              <!-- selects git; nothing connects to this address -->
-              <urlScm>scm:git:file:///</urlScm>
             </configuration>
             <executions>
               <execution>
