@@ -57,10 +57,10 @@ class AnnotatedMethodTests {
     }
 
     @Test
-    void checkedExceptionCommitsUnlessARuleSaysOtherwise() {
+    void everyExceptionRollsBackUnlessARuleSaysOtherwise() {
         run((orders, stock) -> {
             assertThatExceptionOfType(IOException.class).isThrownBy(() -> orders.checked(new IOException()));
-            assertThat(stock.calls).containsExactly("prepare", "commit");
+            assertThat(stock.calls).containsExactly("rollback");
             stock.calls.clear();
 
             assertThatExceptionOfType(IOException.class)
