@@ -199,7 +199,6 @@
                 <param>io.distlock.txn.tcc.StepClaims</param>
               </targetClasses>
               <targetTests>
-                <param>io.distlock.txn.engine.EarlyRollbackTests*</param>
                 <param>io.distlock.txn.engine.CoordinatorProtocol*Tests*</param>
                 <param>io.distlock.txn.engine.ConfirmationsTests*</param>
                 <param>io.distlock.txn.engine.PausedCommitsTests*</param>

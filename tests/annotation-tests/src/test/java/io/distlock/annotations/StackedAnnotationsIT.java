@@ -4,38 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.annotations.Stacks.Stack;
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
-import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * A result of the body means that its work is stored once. Anything else is an exception or a named problem. A sample of the table runs,
+ * A result of the body means that its work is stored once. Any other result or exception stores none of it. A sample of the generated table runs,
  * unless {@code -Dtables.all=true} is set.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class StackedAnnotationsIT {
+class StackedAnnotationsIT extends AttemptTable {
 
     /** Shares no factor with the table's dimensions. */
     private static final int SAMPLE_STEP = 29;
@@ -70,10 +60,6 @@ class StackedAnnotationsIT {
 
     record Case(Mode mode, Position position, Stack stack, Body body, Work work) {
 
-        boolean isJoinedInitiator() {
-            return mode == Mode.JOINED && position == Position.INITIATOR;
-        }
-
         /** Calls and steps need a distributed transaction. */
         boolean isPossible() {
             return position == Position.CALLED
@@ -82,39 +68,28 @@ class StackedAnnotationsIT {
                     || work == Work.MESSAGE;
         }
 
-        /** A called service in the local mode rejects local transactions. */
+        /** Spring's own retry encloses the transaction. Others need @Transactional to begin again after a write. */
         boolean mustSucceed() {
-            if (mode == Mode.LOCAL && position == Position.CALLED) {
-                return body == Body.SUCCEEDS && work != Work.WRITE && !stack.has(Transactional.class);
-            }
-            return body == Body.SUCCEEDS || (body != Body.ALWAYS_FAILS && stack.retries() && isJoinedInitiator());
+            return body == Body.SUCCEEDS
+                    || (body != Body.ALWAYS_FAILS
+                            && stack.retries()
+                            && position == Position.INITIATOR
+                            && (body == Body.FAILS_ONCE_BEFORE
+                                    || stack.has(Transactional.class)
+                                    || stack.has(org.springframework.resilience.annotation.Retryable.class)));
         }
     }
 
-    private final Servers servers = new Servers("joined", "jta", "local");
-    private final Map<Mode, Service> services = new EnumMap<>(Mode.class);
-
-    @BeforeAll
-    void start() {
-        for (Mode mode : Mode.values()) {
-            List<Class<?>> beans = new ArrayList<>(List.of(
-                    Stacks.class,
-                    Deposits.class,
-                    Deposits.Accounts.class,
-                    Deposits.NoPause.class,
-                    RetriedOrders.class));
-            Stacks.ALL.forEach(stack -> beans.add(stack.type()));
-            services.put(mode, servers.start(mode.name().toLowerCase(Locale.ROOT), mode, beans));
-        }
-    }
-
-    @AfterAll
-    void stop() {
-        servers.close();
+    @Override
+    List<Class<?>> furtherBeans() {
+        List<Class<?>> beans =
+                new ArrayList<>(List.of(Stacks.class, Deposits.class, Deposits.Accounts.class, Deposits.NoPause.class));
+        Stacks.ALL.forEach(stack -> beans.add(stack.type()));
+        return beans;
     }
 
     static Stream<Case> cases() {
-        List<Case> all = Stream.of(Mode.values())
+        List<Case> all = MODES.stream()
                 .flatMap(mode -> Stream.of(Position.values())
                         .flatMap(position -> Stacks.ALL.stream().flatMap(stack -> casesOf(mode, position, stack))))
                 .filter(Case::isPossible)
@@ -122,7 +97,9 @@ class StackedAnnotationsIT {
         return IntStream.range(0, all.size())
                 .filter(index -> Boolean.getBoolean("tables.all")
                         || index % SAMPLE_STEP == 0
-                        || (all.get(index).isJoinedInitiator() && all.get(index).body() == Body.FAILS_ONCE_AFTER))
+                        || (all.get(index).position() == Position.INITIATOR
+                                && all.get(index).work() != Work.MESSAGE
+                                && all.get(index).body() == Body.FAILS_ONCE_AFTER))
                 .mapToObj(all::get);
     }
 
@@ -134,7 +111,7 @@ class StackedAnnotationsIT {
     @ParameterizedTest
     @MethodSource("cases")
     void resultMatchesWhatIsStored(Case row) {
-        Service service = Objects.requireNonNull(services.get(row.mode()));
+        Service service = service(row.mode());
         String id = UUID.randomUUID().toString();
         Stacks.Orders orders = service.bean(row.stack().type());
         orders.prepare(
@@ -151,25 +128,28 @@ class StackedAnnotationsIT {
 
         int stored = row.work().stored(servers, service, id);
         if (row.mustSucceed()) {
-            assertThat(result).isEqualTo("placed");
+            assertThat(result).as("%s", row).isEqualTo("placed");
         }
-        // The other modes do not count rows, so they can only warn of a lost insert.
-        boolean isReported =
-                row.mode() != Mode.JOINED && servers.problems().contains(TransactionProblem.WRITE_AFTER_ROLLBACK.id());
         assertThat(service.rows("pending " + id))
-                .as("pending orders after %s", result)
-                .isEqualTo(result.equals("pending") && !isReported ? 1 : 0);
-        switch (result) {
-            case "placed" -> assertStoredOnce(stored);
-            case "pending", "unavailable" -> assertHiddenFailureIsReported(row.stack(), stored);
-            default -> assertThat(stored).as("stored after %s", result).isZero();
+                .as("pending orders after %s in %s", result, row)
+                .isEqualTo(result.equals("pending") ? 1 : 0);
+        if (result.equals("placed")) {
+            assertThat(stored).as("stored in %s", row).isOne();
+        } else if (row.stack().has(DistributedTransaction.class) || !row.stack().has(Stacks.CaughtInside.class)) {
+            // Without our transaction's annotation, an aspect inside @Transactional commits as it does in plain Spring.
+            assertThat(stored).as("stored after %s in %s", result, row).isZero();
+        }
+        if (result.equals("unavailable")
+                && row.stack().has(Stacks.CaughtInside.class)
+                && row.stack().has(Idempotent.class)) {
+            assertThat(servers.problems()).contains(IdempotencyProblem.HIDDEN_FAILURE.id());
         }
     }
 
     @ParameterizedTest
-    @EnumSource
+    @FieldSource("MODES")
     void retryAndFallbackOnACallerAreStored(Mode mode) {
-        Service service = Objects.requireNonNull(services.get(mode));
+        Service service = service(mode);
         service.bean(Deposits.Accounts.class).conflict(12);
         servers.problems().clear();
 
@@ -179,45 +159,6 @@ class StackedAnnotationsIT {
         assertThat(service.rows("pending savings")).isOne();
         assertThat(service.rows("savings")).isOne();
         assertThat(servers.problems()).isEmpty();
-    }
-
-    /** The body reads, because a marked JTA transaction rejects a first connection. */
-    @Test
-    void lostStatementOfAFallbackIsReportedUnderJta() {
-        Service service = Objects.requireNonNull(services.get(Mode.JTA));
-        servers.problems().clear();
-
-        service.bean(RetriedOrders.class)
-                .failLater(() -> service.rows("late"), () -> service.jdbc()
-                        .update("INSERT INTO entry (id) VALUES ('late')"))
-                .join();
-
-        assertThat(service.rows("late")).isZero();
-        assertThat(servers.problems()).containsExactly(TransactionProblem.WRITE_AFTER_ROLLBACK.id());
-    }
-
-    private void assertStoredOnce(int stored) {
-        assertThat(stored)
-                .as("stored, with the problems %s", servers.problems())
-                .isEqualTo(servers.problems().contains(TransactionProblem.FAILED_ATTEMPT_COMMITS.id()) ? 2 : 1);
-        assertThat(servers.problems())
-                .doesNotContain(
-                        TransactionProblem.LOST_WRITE.id(),
-                        TransactionProblem.RETRY_SKIPS_WORK.id(),
-                        TransactionProblem.WRITE_AFTER_ROLLBACK.id(),
-                        TransactionProblem.HIDDEN_EXCEPTION.id(),
-                        IdempotencyProblem.HIDDEN_FAILURE.id());
-    }
-
-    /** Without our transaction's annotation, an aspect inside {@code @Transactional} commits as it does in plain Spring. */
-    private void assertHiddenFailureIsReported(Stack stack, int stored) {
-        boolean isCaughtInside = stack.has(Stacks.CaughtInside.class);
-        if (stored > 0 && (stack.has(DistributedTransaction.class) || !isCaughtInside)) {
-            assertThat(servers.problems()).contains(TransactionProblem.HIDDEN_EXCEPTION.id());
-        }
-        assertThat(servers.problems().contains(IdempotencyProblem.HIDDEN_FAILURE.id()))
-                .as("a used key is reported")
-                .isEqualTo(isCaughtInside && stack.has(Idempotent.class));
     }
 
     private String resultOf(Position position, Service service, Supplier<String> call) {

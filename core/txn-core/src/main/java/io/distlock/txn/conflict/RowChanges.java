@@ -20,11 +20,8 @@ public final class RowChanges {
         }
     }
 
-    private record State(Count count, int inserts) {}
-
-    private final Map<Object, State> atSavepoints = new WeakHashMap<>();
+    private final Map<Object, Count> atSavepoints = new WeakHashMap<>();
     private Count count = Count.NONE;
-    private int inserts;
 
     /** The last statement, if it is a write whose number of rows is not known yet. */
     private @Nullable StatementText uncounted;
@@ -32,7 +29,6 @@ public final class RowChanges {
     /** Records a successful statement, which is null unless it writes, with the result of its {@code execute} method. */
     public void executed(@Nullable StatementText write, @Nullable Object result) {
         count = count();
-        inserts = inserts();
         uncounted = write == null || write.isBookkeeping() ? null : write;
         updateCountRead(result);
     }
@@ -41,7 +37,6 @@ public final class RowChanges {
     public void updateCountRead(@Nullable Object result) {
         long rows = rowsOf(result);
         if (uncounted != null && rows >= 0) {
-            inserts += rows > 0 && uncounted.onlyInserts() ? 1 : 0;
             count = count.plus(new Count(rows > 0 ? 1 : 0, 0));
             uncounted = null;
         }
@@ -52,24 +47,16 @@ public final class RowChanges {
         return uncounted == null ? count : count.plus(uncounted.alwaysInserts() ? new Count(1, 0) : new Count(0, 1));
     }
 
-    /** Counts the statements that have certainly added a row. */
-    public int inserts() {
-        return inserts + (uncounted != null && uncounted.alwaysInserts() ? 1 : 0);
-    }
-
     void savepointSet(Object savepoint) {
-        atSavepoints.put(savepoint, new State(count(), inserts()));
+        atSavepoints.put(savepoint, count());
     }
 
     void rolledBackTo(Object savepoint) {
-        State state = atSavepoints.getOrDefault(savepoint, new State(count(), inserts()));
-        count = state.count();
-        inserts = state.inserts();
+        count = atSavepoints.getOrDefault(savepoint, count());
         uncounted = null;
     }
 
     void clear() {
-        inserts = 0;
         count = Count.NONE;
         uncounted = null;
     }

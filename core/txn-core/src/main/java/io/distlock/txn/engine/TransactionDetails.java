@@ -35,6 +35,7 @@ public final class TransactionDetails {
     private volatile @Nullable String exceededLimit;
     private volatile boolean isPlainRollback;
     private volatile boolean isUnconfirmed;
+    private volatile boolean isStandby;
 
     /** Returns the details of a transaction; empty ones if it keeps none. */
     public static TransactionDetails of(Transaction transaction) {
@@ -113,6 +114,15 @@ public final class TransactionDetails {
 
     public boolean isPlainRollback() {
         return isPlainRollback;
+    }
+
+    void setStandby(boolean standby) {
+        isStandby = standby;
+    }
+
+    /** See {@link TransactionEngine#beginStandby}. */
+    public boolean isStandby() {
+        return isStandby;
     }
 
     void markUnconfirmed() {

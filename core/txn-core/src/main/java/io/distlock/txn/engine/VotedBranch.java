@@ -24,7 +24,7 @@ public record VotedBranch(BranchId branch, Vote vote, int count) {
      * Returns the prepared branches of a service if they cover exactly this many databases, and otherwise none. Any further branch can be a
      * TCC try or a message, and so can a vote without a count.
      */
-    public static List<BranchId> coveringOnly(List<VotedBranch> votes, String service, int databases) {
+    static List<BranchId> coveringOnly(List<VotedBranch> votes, String service, int databases) {
         List<VotedBranch> own = votes.stream()
                 .filter(voted -> voted.vote() == Vote.PREPARED && RequiredWrites.isWorkOf(service, voted.branch()))
                 .toList();

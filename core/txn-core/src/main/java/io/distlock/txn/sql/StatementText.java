@@ -111,12 +111,6 @@ public final class StatementText {
                 && !CONDITIONAL.matcher(code()).find();
     }
 
-    /** Whether it is an insert that cannot update a row instead. */
-    public boolean onlyInserts() {
-        return INSERT.matcher(code()).lookingAt()
-                && !(code().contains("update") && LOCKING.matcher(code()).find());
-    }
-
     /** Whether it may write although its {@link #effect} is unknown, as a routine can. False for a locking read. */
     public boolean mayHideWrite() {
         return effect == SqlEffect.UNKNOWN && !isBookkeeping() && (!isDml() || isPlainQuery() || writes());

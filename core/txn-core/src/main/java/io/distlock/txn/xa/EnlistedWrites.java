@@ -35,6 +35,7 @@ final class EnlistedWrites {
     private volatile boolean hasWritten;
     private boolean hasExecutedWrite;
     private int writeCount;
+    private int routineCount;
     private StatementText last = StatementText.of("");
 
     EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
@@ -74,6 +75,11 @@ final class EnlistedWrites {
     /** Counts the statements whose text proves a write, which a call of a routine does not. */
     int writeCount() {
         return writeCount;
+    }
+
+    /** Counts routines, and the writes whose execution is not observed, as in applications without services. */
+    int hiddenWriteCount() {
+        return routineCount + (hasExecutedWrite ? 0 : writeCount);
     }
 
     int calleeWriteCount() {
@@ -152,6 +158,7 @@ final class EnlistedWrites {
             written.add(read(sql));
             hasWritten = true;
             writeCount += read(sql).writes() ? 1 : 0;
+            routineCount += read(sql).mayHideWrite() ? 1 : 0;
         }
     }
 

@@ -143,20 +143,15 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return writes().anyMatch(EnlistedWrites::wasAttempted) && writes().noneMatch(EnlistedWrites::remains);
     }
 
-    /** Counts those of the {@linkplain #rowChanges changes} that have certainly added a row. */
-    public int insertCount() {
-        return writes().mapToInt(written -> written.rowChanges().inserts()).sum();
-    }
-
     /** Counts the statements that have changed rows, and were not rolled back. */
     public RowChanges.Count rowChanges() {
         return writes().map(written -> written.rowChanges().count())
                 .reduce(RowChanges.Count.NONE, RowChanges.Count::plus);
     }
 
-    /** Whether a write was prepared whose execution is not observed, as in applications without services. */
-    public boolean hasUnobservedWrites() {
-        return writes().anyMatch(written -> written.writeCount() > 0 && !written.wasAttempted());
+    /** Counts the statements that may have written, although {@link #rowChanges} does not include them. */
+    public int hiddenWriteCount() {
+        return writes().mapToInt(EnlistedWrites::hiddenWriteCount).sum();
     }
 
     /** Counts the writing statements of enlisted connections. */

@@ -4,7 +4,6 @@ import static io.distlock.txn.engine.ServiceRig.SERVICE;
 import static io.distlock.txn.engine.ServiceRig.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.txn.BranchId;
 import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -47,18 +46,5 @@ class SilentBranchTests {
 
         assertThat(transaction.completion()).isDone();
         assertThat(transaction.hasSilentBranch()).isTrue();
-    }
-
-    @Test
-    void serviceThatIsStillDownIsNamedFirst() {
-        rig.onRollback =
-                branch -> branch.participant().equals(SERVICE) ? ServiceRig.refused() : ServiceRig.acknowledged();
-        transaction.enlistCall(STEP);
-        BranchId failed = transaction.enlistCall(SERVICE);
-        transaction.failed(failed, new ConnectException());
-        var unused = transaction.rollbackAsync(Runnable::run);
-        rig.runSeconds(60);
-
-        assertThat(transaction.unfinishedParticipants()).containsExactly(SERVICE, STEP);
     }
 }

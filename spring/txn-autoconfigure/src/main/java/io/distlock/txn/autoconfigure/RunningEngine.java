@@ -137,9 +137,14 @@ public final class RunningEngine {
 
     /** Begins a transaction, as {@link TransactionEngine#begin} does, if no customizer refuses. */
     public Transaction begin(TransactionOptions options) {
+        return begin(options, false);
+    }
+
+    /** Can also begin a {@linkplain TransactionEngine#beginStandby standby}. */
+    public Transaction begin(TransactionOptions options, boolean isStandby) {
         problems.startup().failIfAny();
         Supplier<Transaction> begin = () -> {
-            Transaction begun = engine.begin(options);
+            Transaction begun = isStandby ? engine.beginStandby(options) : engine.begin(options);
             TransactionProblems.of(begun).reportTo(problems);
             return begun;
         };

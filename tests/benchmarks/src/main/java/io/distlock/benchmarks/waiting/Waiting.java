@@ -44,7 +44,7 @@ public final class Waiting implements Subject {
 
     private static Map<String, Callable<Result>> cases() {
         Map<String, Callable<Result>> cases = new LinkedHashMap<>();
-        cases.put("retry-pool-10", new RetriedOrders(Shop.DEFAULT_POOL_SIZE, 0.4));
+        cases.put("retry-pool-10", new RetriedOrders(Shop.DEFAULT_POOL_SIZE, 0.8));
         cases.put("retry-pool-20", new RetriedOrders(20, 0.8));
         cases.put("full-server", new FullServer());
         cases.put("locked-calls", new LockedCalls());

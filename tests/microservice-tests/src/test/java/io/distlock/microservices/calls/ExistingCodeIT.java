@@ -116,12 +116,12 @@ class ExistingCodeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"order", "account"})
-    void fallbackThatCommitsACallWarns(String initiator) {
+    void fallbackAfterACallStoresNothing(String initiator) {
         bean(initiator, Guarded.class).withBreaker(() -> call(initiator, "stock", "debit", alice, 1));
         bean(initiator, Guarded.class).withRecover(() -> call(initiator, "stock", "debit", bob, 2));
 
-        assertThat(balances("stock")).containsExactly(99, 98);
-        assertThat(REPORTS).containsExactly(initiator, initiator);
+        assertThat(balances("stock")).containsExactly(100, 100);
+        assertThat(REPORTS).isEmpty();
     }
 
     @ParameterizedTest
@@ -135,20 +135,22 @@ class ExistingCodeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"order", "stock", "account"})
-    void fallbackThatCommitsAnOwnWriteWarns(String initiator) {
+    void fallbackAfterAnOwnWriteStoresNothing(String initiator) {
         bean(initiator, Guarded.class)
                 .withBreaker(() -> bean(initiator, BankService.Handlers.class).credit(alice, 1));
 
-        assertThat(balances(initiator)).containsExactly(101, 100);
-        assertThat(REPORTS).containsExactly(initiator);
+        assertThat(balances(initiator)).containsExactly(100, 100);
+        assertThat(REPORTS).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stock", "account"})
-    void fallbackInACalledServiceWarnsThere(String callee) throws Exception {
-        Cluster.inTransaction(service("order"), () -> call("order", callee, "guarded-credit", alice, 1));
+    void fallbackInACalledServiceRollsBack(String callee) {
+        assertThatThrownBy(() -> Cluster.inTransaction(
+                        service("order"), () -> call("order", callee, "guarded-credit", alice, 1)))
+                .hasStackTraceContaining(TransactionProblem.HIDDEN_EXCEPTION.tag());
 
-        assertThat(balances(callee)).containsExactly(101, 100);
+        assertThat(balances(callee)).containsExactly(100, 100);
         assertThat(REPORTS).containsExactly(callee);
     }
 

@@ -187,11 +187,6 @@ public final class JoinedWork {
         return total;
     }
 
-    /** Counts those of the {@linkplain #rowChanges changes} that have certainly added a row. */
-    public int insertCount() {
-        return sum(branch -> branch.writes().rowChanges().inserts());
-    }
-
     /** Counts additions to batches, and the statements that {@linkplain StatementText#mayHideWrite may hide a write}. It only grows. */
     public int hiddenWriteCount() {
         return hiddenWriteCount;

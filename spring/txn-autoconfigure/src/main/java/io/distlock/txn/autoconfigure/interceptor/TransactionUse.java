@@ -3,42 +3,41 @@ package io.distlock.txn.autoconfigure.interceptor;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.engine.RequiredWrites;
-import java.util.List;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * What code has added to the thread's transaction up to one moment, and a restart would therefore undo.
+ * What code has added to a transaction up to one moment, or between two, and a rollback would therefore discard.
  *
- * @param scope the thread's callbacks and resources, which include locks, persistence contexts and enclosing local transactions
- * @param additions uses of connections, deferred callbacks and required services
+ * @param additions the uses of connections, the callbacks, which include locks and persistence contexts, and the required services
+ * @param isMarked whether the transaction is marked for rollback, other than by its timeout
  */
-record TransactionUse(List<?> scope, int additions, int otherWrites, int rollbackCauses) {
+record TransactionUse(Writes writes, int additions, boolean isMarked) {
 
-    static TransactionUse of(ThreadTransaction thread) {
+    static final TransactionUse NONE = new TransactionUse(Writes.NONE, 0, false);
+
+    static TransactionUse of(ThreadTransaction thread, TransactionStatus status) {
         Transaction transaction = thread.transaction();
-        int causes = transaction
-                .rollbackCause()
-                .map(first -> 1 + first.getSuppressed().length)
-                .orElse(0);
         return new TransactionUse(
-                List.of(
-                        String.valueOf(TransactionSynchronizationManager.getCurrentTransactionName()),
-                        TransactionSynchronizationManager.getResourceMap().size(),
-                        TransactionSynchronizationManager.isSynchronizationActive()
-                                ? TransactionSynchronizationManager.getSynchronizations()
-                                : List.of()),
-                thread.work().useCount()
+                Writes.of(thread),
+                TransactionSynchronizationManager.getSynchronizations().size()
+                        + thread.work().useCount()
                         + RequiredWrites.of(transaction)
-                                .map(RequiredWrites::additions)
+                                .map(RequiredWrites::size)
                                 .orElse(0),
-                thread.otherWriteCount(),
-                causes > 0 && transaction.remaining().isZero() ? 0 : causes); // the timeout adds one too
+                status.isRollbackOnly()
+                        && (transaction.rollbackCause().isEmpty()
+                                || !transaction.remaining().isZero()));
     }
 
-    boolean exceeds(TransactionUse earlier) {
-        return !scope.equals(earlier.scope)
-                || additions > earlier.additions
-                || otherWrites > earlier.otherWrites
-                || rollbackCauses > earlier.rollbackCauses;
+    TransactionUse since(TransactionUse before) {
+        return new TransactionUse(
+                writes.since(before.writes), additions - before.additions, isMarked && !before.isMarked);
+    }
+
+    boolean exceeds(TransactionUse other) {
+        return writes.since(other.writes).wereAttempted()
+                || additions > other.additions
+                || (isMarked && !other.isMarked);
     }
 }

@@ -194,7 +194,6 @@ final class LocalTransactionBranch implements JoinedResource, JdbcLocalBranch {
                 }
                 taking.add(status);
                 check.methodBegun(status);
-                distributed.unseenWork(definition.isReadOnly());
                 if (!definition.isReadOnly() && distributed.transaction() instanceof AdoptingTransaction adopting) {
                     adopting.writes().beforeWrite(null).run();
                 }

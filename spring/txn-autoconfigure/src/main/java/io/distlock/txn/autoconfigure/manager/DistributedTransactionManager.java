@@ -102,7 +102,11 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     /** Passes the exception of the method that began a transaction to its resources before it ends, and adds the reason of a rejection. */
     public void failed(TransactionStatus status, Throwable failure) {
-        if (status instanceof DefaultTransactionStatus own && own.isNewTransaction() && !own.isCompleted()) {
+        if (status instanceof DefaultTransactionStatus own
+                && own.isNewTransaction()
+                && !own.isCompleted()
+                && !TransactionDetails.of(transaction(own).current().transaction())
+                        .isStandby()) {
             transaction(own).current().joined().forEach(resource -> resource.failed(failure));
             Rejections.attach(transaction(own).current().transaction(), failure);
             TransactionDetails.of(transaction(own).current().transaction()).setException(failure);
@@ -168,7 +172,10 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             }
         }
         try {
-            return ThreadTransaction.begin(engines.engine(log), options);
+            return ThreadTransaction.begin(
+                    engines.engine(log),
+                    options,
+                    definition instanceof DistributedTransactionAttribute own && own.isStandby());
         } catch (DecisionLogException | IllegalStateException e) {
             throw new CannotCreateTransactionException(
                     "Distributed transaction '%s' did not begin: %s".formatted(options.name(), e.getMessage()), e);

@@ -27,7 +27,7 @@ public final class OutcomeExceptions {
     }
 
     /** The exception for the caller of a rollback; empty if the transaction has rolled back. */
-    public static Optional<TransactionException> afterRollback(Transaction transaction, Outcome outcome) {
+    static Optional<TransactionException> afterRollback(Transaction transaction, Outcome outcome) {
         if (outcome instanceof Outcome.InDoubt inDoubt) {
             return Optional.of(new TransactionInDoubtException(
                     transaction.id(),

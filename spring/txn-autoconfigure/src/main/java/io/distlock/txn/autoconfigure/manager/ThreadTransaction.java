@@ -34,7 +34,6 @@ public final class ThreadTransaction {
     private int messageBranches;
     private int sentMessages;
     private int withdrawnMessages;
-    private int writableMethods;
     private boolean ending;
     private boolean isPlainJta;
     private boolean isRolledBack;
@@ -57,16 +56,16 @@ public final class ThreadTransaction {
                 .isPresent();
     }
 
-    /** Begins a transaction and binds it to this thread. */
-    public static ThreadTransaction begin(RunningEngine engine, TransactionOptions options) {
-        ThreadTransaction begun = new ThreadTransaction(engine, engine.begin(options), true);
+    /** Begins a transaction, which can be a {@linkplain io.distlock.txn.engine.TransactionEngine#beginStandby standby}, and binds it to this thread. */
+    static ThreadTransaction begin(RunningEngine engine, TransactionOptions options, boolean isStandby) {
+        ThreadTransaction begun = new ThreadTransaction(engine, engine.begin(options, isStandby), true);
         begun.bind();
         return begun;
     }
 
     /** Begins the transaction of a {@code @Transactional} method or {@code UserTransaction} under JTA. */
     public static ThreadTransaction beginJta(RunningEngine engine, TransactionOptions options) {
-        ThreadTransaction begun = begin(engine, options);
+        ThreadTransaction begun = begin(engine, options, false);
         begun.isPlainJta = true;
         return begun;
     }
@@ -133,35 +132,21 @@ public final class ThreadTransaction {
         sentMessages++;
     }
 
-    /** Records a local transaction whose writes cannot be counted: the mode does not read SQL, or JPA may not have sent them. */
-    public void unseenWork(boolean isReadOnly) {
-        writableMethods += isReadOnly ? 0 : 1;
-    }
-
-    /** Returns a number that grows with each statement or method that may have written without proof. */
-    public int hiddenWriteCount() {
-        return writableMethods + work().hiddenWriteCount();
-    }
-
-    /** Includes withdrawn messages. */
-    public boolean hasSentMessages() {
-        return sentMessages > 0;
-    }
-
     /** A local rollback has withdrawn a message. */
     public void messageWithdrawn() {
         withdrawnMessages++;
     }
 
-    /** Counts the messages, TCC steps and calls that a commit would include. */
-    public int pendingOtherWrites() {
-        return otherWriteCount() - withdrawnMessages - messageBranches;
+    /** Counts the messages that a commit would include. */
+    public int pendingMessages() {
+        return sentMessages - withdrawnMessages;
     }
 
-    /** Returns a number that grows with each message, TCC step and call that may have written. The application's own SQL does not change it. */
-    public int otherWriteCount() {
-        return sentMessages
-                + (transaction instanceof AdoptingTransaction adopting ? work().otherBranches(adopting) : 0);
+    /** Counts the TCC steps, calls and other participants that may have written. The application's own SQL does not change it. */
+    public int otherBranches() {
+        return transaction instanceof AdoptingTransaction adopting
+                ? work().otherBranches(adopting) - messageBranches
+                : 0;
     }
 
     /** Counts the open and prepared branches other than those of messages. */

@@ -112,7 +112,6 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
                 && !status.isNewTransaction()
                 && status.getTransaction() instanceof TransactionObject object) {
             object.sameMethod = AnnotatedMethod.sharing(definition).orElse(null);
-            ThreadTransaction.current().ifPresent(thread -> thread.unseenWork(definition.isReadOnly()));
         }
         CalledMethods.current()
                 .ifPresent(methods -> methods.enter(

@@ -77,20 +77,18 @@ final class JtaWork implements ConnectionWork {
     }
 
     @Override
-    public boolean commitsChanges(AdoptingTransaction distributed) {
-        return !rowChanges().equals(RowChanges.Count.NONE)
-                || transaction.hasUnobservedWrites()
-                || otherBranches(distributed) > 0;
-    }
-
-    @Override
     public RowChanges.Count rowChanges() {
         return transaction.rowChanges();
     }
 
     @Override
-    public int insertCount() {
-        return transaction.insertCount();
+    public int useCount() {
+        return (int) transaction.connectionCount();
+    }
+
+    @Override
+    public int hiddenWriteCount() {
+        return transaction.hiddenWriteCount();
     }
 
     @Override

@@ -16,7 +16,7 @@ final class HandlerThreadCheck {
     /** To be called on the branch's thread before the vote, if the handler's result has completed on another one. */
     static void completedElsewhere(RemoteBranch branch, HttpMethod method, String handler) {
         boolean hasWork = ThreadTransaction.current()
-                .filter(thread -> thread.mayHaveWritten() || thread.otherWriteCount() > 0)
+                .filter(thread -> thread.mayHaveWritten() || thread.pendingMessages() + thread.otherBranches() > 0)
                 .isPresent();
         if (hasWork || HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method)) {
             return;

@@ -1,0 +1,46 @@
+package io.distlock.txn.autoconfigure.joined;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The JPA entities that a thread had before a method, as with open-in-view, and that a rollback detaches. It works in every mode, and
+ * without JPA. Confined to the thread.
+ */
+public final class ThreadEntities {
+
+    private static final boolean HAS_JPA = Stream.of(
+                    "org.springframework.orm.jpa.EntityManagerHolder", "jakarta.persistence.EntityManager")
+            .allMatch(type -> ClassUtils.isPresent(type, ThreadEntities.class.getClassLoader()));
+
+    static final ThreadEntities NONE = new ThreadEntities(() -> {}, Optional::empty);
+
+    private final Runnable addLoaded;
+    private final Supplier<Optional<String>> lostChange;
+
+    ThreadEntities(Runnable addLoaded, Supplier<Optional<String>> lostChange) {
+        this.addLoaded = addLoaded;
+        this.lostChange = lostChange;
+    }
+
+    /** Whether a context of this thread may have changes that no statement shows yet. */
+    public static boolean mayHaveUnflushedChanges() {
+        return HAS_JPA && JpaWork.mayHaveUnflushedChanges();
+    }
+
+    public static ThreadEntities capture() {
+        return HAS_JPA ? JpaWork.captureEntities() : NONE;
+    }
+
+    /** Adds the entities that were loaded since, because lazy associations of the earlier ones can lead to them. */
+    public void addLoaded() {
+        addLoaded.run();
+    }
+
+    /** Describes one that differs from its row, and that the thread has neither saved nor loaded again. */
+    public Optional<String> lostChange() {
+        return lostChange.get();
+    }
+}
