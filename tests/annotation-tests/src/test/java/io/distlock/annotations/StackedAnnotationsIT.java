@@ -135,14 +135,9 @@ class StackedAnnotationsIT extends AttemptTable {
                 .isEqualTo(result.equals("pending") ? 1 : 0);
         if (result.equals("placed")) {
             assertThat(stored).as("stored in %s", row).isOne();
-        } else if (row.stack().has(DistributedTransaction.class) || !row.stack().has(Stacks.CaughtInside.class)) {
-            // Without our transaction's annotation, an aspect inside @Transactional commits as it does in plain Spring.
+        } else if (row.stack().has(DistributedTransaction.class) || row.stack().has(Idempotent.class) || !row.stack().has(Stacks.CaughtInside.class)) {
+            // With only a lock, an aspect inside @Transactional commits as it does in plain Spring.
             assertThat(stored).as("stored after %s in %s", result, row).isZero();
-        }
-        if (result.equals("unavailable")
-                && row.stack().has(Stacks.CaughtInside.class)
-                && row.stack().has(Idempotent.class)) {
-            assertThat(servers.problems()).contains(IdempotencyProblem.HIDDEN_FAILURE.id());
         }
     }
 

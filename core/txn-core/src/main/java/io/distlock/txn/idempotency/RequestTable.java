@@ -269,7 +269,7 @@ public final class RequestTable {
         if (row.result() == null) {
             throw new IdempotencyKeyReusedException(
                     ("The key was already used for '%s' by a call that threw an exception and still committed. To make such calls"
-                                    + " repeatable, list the exception in rollbackFor")
+                                    + " repeatable, remove the exception from noRollbackFor")
                             .formatted(request.name()));
         }
         return row.result();

@@ -86,7 +86,7 @@ class ReleasedFormatTests {
         load(release);
 
         ARGUMENTS.forEach((name, argument) -> {
-            assertRejected(name, "failed", argument.apply("tea"), "rollbackFor");
+            assertRejected(name, "failed", argument.apply("tea"), "noRollbackFor");
             assertRejected(name, "failed", argument.apply("jam"), "other arguments");
         });
     }

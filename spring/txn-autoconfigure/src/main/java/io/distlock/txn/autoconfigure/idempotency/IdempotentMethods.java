@@ -86,9 +86,7 @@ final class IdempotentMethods {
 
         MethodTransactions transactions = new MethodTransactions(beans);
         RequestStore store = stores.of(transactions.dataSourceOf(method, type));
-        CommittedFailureCheck failures =
-                new CommittedFailureCheck(name, transactions.attributeOf(method, type), problems);
-        failures.checkDeclared(method, type);
+        FailureRules failures = new FailureRules(method, type, transactions.attributeOf(method, type), problems);
         return new IdempotentMethod(
                 optional.apply("condition").map(ConditionExpression::new),
                 requests,

@@ -217,15 +217,32 @@ abstract class IdempotentContract {
     }
 
     @Test
-    void callThatCommitsDespiteAnExceptionIsNotRepeated() {
+    void checkedExceptionStoresNothingAndLeavesTheKeyFree() {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.setAction(Shop.failingChecked());
             assertThatThrownBy(() -> shop.place("a", TEA)).isInstanceOf(IOException.class);
+            assertThat(count("placed")).isZero();
+
+            shop.setAction(() -> "done");
+            shop.place("a", TEA);
+
+            assertThat(count("placed")).isOne();
+        });
+    }
+
+    @Test
+    void callThatCommitsDespiteAnExceptionIsNotRepeated() {
+        runner.run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            shop.setAction(() -> {
+ throw new IllegalArgumentException("declined");
+});
+            assertThatThrownBy(() -> shop.place("a", TEA)).isInstanceOf(IllegalArgumentException.class);
 
             assertThatThrownBy(() -> shop.place("a", TEA))
                     .isInstanceOf(IdempotencyKeyReusedException.class)
-                    .hasMessageContaining("rollbackFor");
+                    .hasMessageContaining("noRollbackFor");
             assertThat(count("placed")).isOne();
         });
     }

@@ -12,6 +12,7 @@ import io.distlock.devservers.DatabaseUrl;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.catalog.IdempotencyProblem;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.IdempotencyKeyReusedException;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.autoconfigure.idempotency.Payments.FirstVersion;
@@ -119,48 +120,17 @@ class RepeatsIT {
     }
 
     @Test
-    void checkedExceptionIsReportedAtStartupAndWhenItCommits(CapturedOutput output) {
+    void checkedExceptionThatNoRuleNamesIsLoggedOnce(CapturedOutput output) {
         run(payments -> {
-            assertThat(linesWith(output, IdempotencyProblem.CHECKED_EXCEPTION))
-                    .singleElement()
-                    .asString()
-                    .contains("'run'", "rollbackFor");
-
             assertThatIOException().isThrownBy(() -> payments.listen("a", Shop.failingChecked()));
-            payments.listen("a", () -> "done");
-            assertThat(linesWith(output, IdempotencyProblem.COMMITTED_FAILURE)).isEmpty();
+            assertThat(output).doesNotContain(TransactionProblem.CHECKED_EXCEPTION.tag());
 
             assertThatIOException().isThrownBy(() -> payments.run("a", Shop.failingChecked()));
-            assertThat(linesWith(output, IdempotencyProblem.COMMITTED_FAILURE))
-                    .singleElement()
-                    .asString()
-                    .contains("IOException");
+            assertThatIOException().isThrownBy(() -> payments.run("a", Shop.failingChecked()));
+
+            assertThat(output).containsOnlyOnce(TransactionProblem.CHECKED_EXCEPTION.tag());
+            assertThat(payments.run("a", () -> "done")).isOne();
         });
-    }
-
-    @Test
-    void checkedExceptionThatTheCallerRollsBackIsNotReported(CapturedOutput output) {
-        runner.run(context -> {
-            context.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
-                assertThatIOException()
-                        .isThrownBy(() -> context.getBean(Payments.class).run("a", Shop.failingChecked()));
-                status.setRollbackOnly();
-            });
-
-            assertThat(linesWith(output, IdempotencyProblem.COMMITTED_FAILURE)).isEmpty();
-        });
-    }
-
-    @Test
-    void rejectedCheckedExceptionLeavesTheKeyFree() {
-        runner.withPropertyValues("distlock.diagnostics.reject=idempotency.committed-failure")
-                .run(context -> {
-                    Payments payments = context.getBean(Payments.class);
-
-                    assertThatException().isThrownBy(() -> payments.run("a", Shop.failingChecked()));
-
-                    assertThat(payments.run("a", () -> "done")).isOne();
-                });
     }
 
     @Test
