@@ -3,7 +3,6 @@ package io.distlock.annotations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.annotations.Stacks.Stack;
-import io.distlock.diagnostics.catalog.IdempotencyProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.TransactionCoordinator;
@@ -135,7 +134,9 @@ class StackedAnnotationsIT extends AttemptTable {
                 .isEqualTo(result.equals("pending") ? 1 : 0);
         if (result.equals("placed")) {
             assertThat(stored).as("stored in %s", row).isOne();
-        } else if (row.stack().has(DistributedTransaction.class) || row.stack().has(Idempotent.class) || !row.stack().has(Stacks.CaughtInside.class)) {
+        } else if (row.stack().has(DistributedTransaction.class)
+                || row.stack().has(Idempotent.class)
+                || !row.stack().has(Stacks.CaughtInside.class)) {
             // With only a lock, an aspect inside @Transactional commits as it does in plain Spring.
             assertThat(stored).as("stored after %s in %s", result, row).isZero();
         }

@@ -2,21 +2,31 @@ package io.distlock.microservices;
 
 import com.google.protobuf.StringValue;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.remote.RemoteHeaders;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.annotation.Transactional;
@@ -45,6 +55,37 @@ public class RecordingService {
 
     /** The ids of the calls whose request described the earlier writes of its transaction. */
     public static final Set<String> INFORMED = ConcurrentHashMap.newKeySet();
+
+    /** The names of the request headers that the application has seen. */
+    public static final Set<String> HEADERS = ConcurrentHashMap.newKeySet();
+
+    @Bean
+    Filter headerFilter() {
+        return (request, response, chain) -> {
+            HttpServletRequest http = (HttpServletRequest) request;
+            HEADERS.addAll(Collections.list(http.getHeaderNames()));
+            Stream.of(RemoteHeaders.CONTEXT, RemoteHeaders.WRITES)
+                    .filter(name -> http.getHeader(name) != null
+                            || http.getHeaders(name).hasMoreElements())
+                    .forEach(HEADERS::add);
+            chain.doFilter(request, response);
+        };
+    }
+
+    @Bean
+    @GlobalServerInterceptor
+    ServerInterceptor headerInterceptor() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                if (call.getMethodDescriptor().getFullMethodName().equals(UNARY.getFullMethodName())) {
+                    HEADERS.addAll(headers.keys());
+                }
+                return next.startCall(call, headers);
+            }
+        };
+    }
 
     @Bean
     CacheManager cacheManager() {

@@ -120,6 +120,16 @@ class TransportContractIT {
         cluster.awaitNothingPrepared();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"FEIGN", "GRPC"})
+    void calledApplicationSeesNoneOfOurHeaders(Client client) throws Exception {
+        RecordingService.HEADERS.clear();
+
+        Cluster.inTransaction(order, () -> client.call(order, id));
+
+        assertThat(RecordingService.HEADERS).isNotEmpty().noneMatch(name -> name.matches("(?i)distlock.*"));
+    }
+
     @Nested
     @ParameterizedClass
     @EnumSource(Client.class)

@@ -236,8 +236,8 @@ abstract class IdempotentContract {
         runner.run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.setAction(() -> {
- throw new IllegalArgumentException("declined");
-});
+                throw new IllegalArgumentException("declined");
+            });
             assertThatThrownBy(() -> shop.place("a", TEA)).isInstanceOf(IllegalArgumentException.class);
 
             assertThatThrownBy(() -> shop.place("a", TEA))

@@ -33,6 +33,8 @@ record BranchServerInterceptor(ServiceBranches branches, CommandService commands
             return new ServerCall.Listener<>() {};
         }
         List<String> writes = GrpcProtocol.values(headers, GrpcProtocol.WRITES);
+        headers.discardAll(GrpcProtocol.CONTEXT); // the application could copy them to a third party
+        headers.discardAll(GrpcProtocol.WRITES);
         HeldCall<Q, R> held = new HeldCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(held, headers)) {
             /** This is where gRPC invokes a unary handler. */

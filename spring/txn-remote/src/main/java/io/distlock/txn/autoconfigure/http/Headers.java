@@ -3,6 +3,7 @@ package io.distlock.txn.autoconfigure.http;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.springframework.http.HttpHeaders;
 import org.springframework.util.MultiValueMap;
@@ -32,6 +33,11 @@ public final class Headers {
         return name.equalsIgnoreCase(RemoteHeaders.ANSWER) || name.equalsIgnoreCase(RemoteHeaders.WRITES);
     }
 
+    /** Whether a request header is only for the called service. The application could copy it to a third party. */
+    public static boolean isOfCall(String name) {
+        return name.equalsIgnoreCase(RemoteHeaders.CONTEXT) || name.equalsIgnoreCase(RemoteHeaders.WRITES);
+    }
+
     /**
      * Removes the {@linkplain #isInternal internal} headers from a response itself, so that it keeps its type and behavior. Returns false if
      * its client does not allow that.
@@ -56,9 +62,14 @@ public final class Headers {
 
     /** Returns a copy without the {@linkplain #isInternal internal} headers. */
     public static HttpHeaders withoutInternal(HttpHeaders headers) {
+        return without(headers, Headers::isInternal);
+    }
+
+    /** Returns a copy without the headers of these names. */
+    public static HttpHeaders without(HttpHeaders headers, Predicate<String> names) {
         HttpHeaders copy = new HttpHeaders();
         headers.headerSet().stream()
-                .filter(header -> !isInternal(header.getKey()))
+                .filter(header -> !names.test(header.getKey()))
                 .forEach(header -> copy.addAll(header.getKey(), header.getValue()));
         return copy;
     }

@@ -74,6 +74,13 @@ class ReactiveBranchIT {
     }
 
     @Test
+    void handlerSeesNoneOfOurHeaders() throws Exception {
+        assertThat(services.transact(() -> clients.post("stock", "/headers")))
+                .containsIgnoringCase("host")
+                .doesNotContainIgnoringCase("distlock");
+    }
+
+    @Test
     void errorRollsBack() {
         assertThatExceptionOfType(HttpServerErrorException.class)
                 .isThrownBy(() -> services.transact(() -> clients.post("stock", "/work/error?status=0")));

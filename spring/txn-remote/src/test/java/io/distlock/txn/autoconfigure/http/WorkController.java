@@ -73,6 +73,11 @@ class WorkController {
         return accepted;
     }
 
+    @PostMapping("/headers")
+    String headers(@RequestHeader Map<String, String> headers) {
+        return headers.keySet().toString();
+    }
+
     @PostMapping("/body")
     String body(@RequestBody Map<String, String> order) {
         book(order.getOrDefault("entry", "none"));

@@ -166,7 +166,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
     }
 
     private Done perform(RemoteBranch branch, BufferedExchange exchange, WebFilterChain chain, ContextView context) {
-        ServerHttpRequest request = exchange.getRequest();
+        ServerHttpRequest request = exchange.getDelegate().getRequest();
         IncomingRequest incoming = IncomingRequest.http(
                 request.getMethod().name(),
                 request.getPath().value(),

@@ -1,7 +1,9 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.txn.autoconfigure.http.Headers;
 import java.security.Principal;
 import org.springframework.core.io.buffer.DataBuffer;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.codec.multipart.Part;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -18,7 +20,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * An exchange whose data does not move a handler off its {@link BranchThread}. The request body is in memory, and the parts, the principal and
- * the session return to that thread. For one request.
+ * the session return to that thread. The request lacks our headers. For one request.
  */
 final class BufferedExchange extends ServerWebExchangeDecorator {
 
@@ -33,7 +35,13 @@ final class BufferedExchange extends ServerWebExchangeDecorator {
     BufferedExchange(
             ServerWebExchange exchange, byte[] body, BufferedServerResponse response, ServerCodecConfigurer codecs) {
         super(exchange);
+        HttpHeaders headers = Headers.without(exchange.getRequest().getHeaders(), Headers::isOfCall);
         this.request = new ServerHttpRequestDecorator(exchange.getRequest()) {
+
+            @Override
+            public HttpHeaders getHeaders() {
+                return headers;
+            }
 
             @Override
             public Flux<DataBuffer> getBody() {
