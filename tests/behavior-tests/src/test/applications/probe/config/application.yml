@@ -41,18 +41,9 @@ distlock:
     tcc.statement-timeout: 2m
     messages.retry-interval: 10m
 ---
-spring.config.activate.on-profile: "!local"
 distlock.txn:
   services: order, stock
   secret: a-secret-for-tests-of-32-bytes-or-more
----
-spring.config.activate.on-profile: local
-distlock.txn:
-  log.scope: service
-  http:
-    enabled: true
-    services: order, stock
-    secret: a-secret-for-tests-of-32-bytes-or-more
 ---
 spring:
   config.activate.on-profile: "!mariadb"

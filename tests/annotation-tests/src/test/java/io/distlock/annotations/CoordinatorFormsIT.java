@@ -99,10 +99,6 @@ class CoordinatorFormsIT {
             return new Case(mode, Outer.NONE, body, ending);
         }
 
-        boolean commitsByItself() {
-            return mode == Mode.LOCAL && body == Body.BARE_SQL;
-        }
-
         boolean isTryUnderJta() {
             return mode == Mode.JTA && body == Body.TRY;
         }
@@ -225,7 +221,7 @@ class CoordinatorFormsIT {
         assertThat(observe(Form.RUN, test)).isEqualTo(annotated.inCode(test));
         assertExecute(test, observe(Form.EXECUTE, test), separate.inCode(test));
         assertBind(test, observe(Form.BIND, test), separate);
-        if (test.outer() == Outer.NONE && test.body() != Body.LOCK && !test.commitsByItself()) {
+        if (test.outer() == Outer.NONE && test.body() != Body.LOCK) {
             assertThat(annotated.hasEffect()).isEqualTo(test.ending() == Ending.RETURNS);
         }
         if (test.outer() == Outer.NONE && test.body() == Body.LOCK) {

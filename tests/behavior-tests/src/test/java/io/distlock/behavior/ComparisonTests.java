@@ -109,7 +109,7 @@ class ComparisonTests {
 
         assertThat(accepted.unused(Variant.JOINED, List.of())).containsExactly("+ * | gauge");
         assertThat(accepted.unused(Variant.JTA, List.of())).containsExactly("- jta | timer");
-        assertThat(accepted.unused(Variant.LOCAL, List.of())).isEmpty();
+        assertThat(accepted.unused(Variant.MARIADB, List.of())).isEmpty();
     }
 
     private static AcceptedDifferences accepted(String... patterns) {

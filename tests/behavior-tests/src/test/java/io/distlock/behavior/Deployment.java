@@ -33,16 +33,14 @@ final class Deployment {
                 Service stock = start(Application.STOCK, "script")) {
             List<Service> both = List.of(order, stock);
             both.forEach(this::recordStartup);
-            new Script(variant, order, stock, new Operations(both, servers, recording), new Endpoints(recording)).run();
+            new Script(order, stock, new Operations(both, servers, recording), new Endpoints(recording)).run();
             order.terminate();
             stock.terminate();
             both.forEach(this::recordShutdown);
         }
         recording.add("shutdown", "prepared transactions", servers.preparedTransactions());
         recording.addAll("broker", "message", broker.takeMessages().stream());
-        if (variant != Variant.LOCAL) { // Local transactions prepare nothing.
-            servers.leavePreparedBranches();
-        }
+        servers.leavePreparedBranches();
         // These two runs are independent, and overlap to save time.
         try (Service order = start(Application.ORDER, "training", "-Dspring.context.exit=onRefresh");
                 Service stock = start(Application.STOCK, "restart", "-Dprobe.exit-on-refresh=true")) {

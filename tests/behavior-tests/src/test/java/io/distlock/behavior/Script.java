@@ -3,23 +3,23 @@ package io.distlock.behavior;
 import java.util.List;
 
 /** The requests of every recording. Each has an expected status, because a request could fail alike on both versions. */
-record Script(Variant variant, Service order, Service stock, Operations operations, Endpoints endpoints) {
+record Script(Service order, Service stock, Operations operations, Endpoints endpoints) {
 
     void run() {
         List.of(order, stock).forEach(endpoints::awaitHealth);
 
         operations.record("unannotated order", 200, order, "/orders?id=10#&items=toy#");
-        operations.record("order", unlessLocal(200), order, "/checkout?id=11#&items=book");
+        operations.record("order", 200, order, "/checkout?id=11#&items=book");
         operations.record("declined order", 500, order, "/checkout?id=12#&items=book&fail=true");
         operations.record("sold-out order", 500, order, "/checkout?id=13#&items=pen");
         operations.record("failed flush", 500, order, "/checkout?id=-#&items=book");
-        operations.record("two calls", unlessLocal(200), order, "/checkout?id=15#0&items=book,toy#");
+        operations.record("two calls", 200, order, "/checkout?id=15#0&items=book,toy#");
         operations.record("reading call", 200, order, "/available");
-        operations.record("failed recall", unlessLocal(404), stock, "/withdraw?items=toy#,unknown");
-        operations.record("recall", unlessLocal(200), stock, "/withdraw?items=toy#");
+        operations.record("failed recall", 404, stock, "/withdraw?items=toy#,unknown");
+        operations.record("recall", 200, stock, "/withdraw?items=toy#");
 
         operations.record("local shipment", 200, stock, "/ship?id=20#");
-        operations.record("shipment", unlessLocal(200), order, "/ship?id=21#");
+        operations.record("shipment", 200, order, "/ship?id=21#");
         operations.record("declined shipment", 500, order, "/ship?id=22#&fail=true");
 
         operations.record("reservation", 200, order, "/reserve?id=30#");
@@ -38,7 +38,7 @@ record Script(Variant variant, Service order, Service stock, Operations operatio
 
         operations.record("nested locks", 200, order, "/restock");
         operations.record("declined nested locks", 500, order, "/restock?fail=true");
-        operations.record("nested locks in two services", unlessLocal(200), order, "/restock-from-warehouse");
+        operations.record("nested locks in two services", 200, order, "/restock-from-warehouse");
         operations.record("read under a write lock", 200, order, "/correct");
         operations.record("write under a read lock", 500, order, "/count-and-correct");
         operations.record("views of a read lock", 200, order, "/views");
@@ -49,11 +49,6 @@ record Script(Variant variant, Service order, Service stock, Operations operatio
             endpoints.recordWithoutTransactions("idle", service);
             endpoints.recordMeters(service);
         }
-    }
-
-    /** With local transactions, a called service rejects ordinary writes. */
-    private int unlessLocal(int status) {
-        return variant == Variant.LOCAL ? 500 : status;
     }
 
     private void inspectOpenTransaction() {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 enum Variant {
     JOINED,
     JTA,
-    LOCAL,
+
     /** Joined connections, as a user without the privileges EXECUTE, TRIGGER and PROCESS. The stock service uses Druid. */
     MARIADB,
     /** Joined connections, on the JDK in {@code JAVA_HOME_25}. */

@@ -14,7 +14,6 @@ import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionDisabledAutoConfiguration;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.idempotency.IdempotencyAutoConfiguration;
-import io.distlock.txn.autoconfigure.joined.JoinedConnectionsAutoConfiguration;
 import io.distlock.txn.autoconfigure.xa.DistributedTransactionXaAutoConfiguration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,9 +52,8 @@ class BuildTimeSettingsTests {
             txn.services=            | txn.services=stock                           | false | warns
             txn.services=${UNSET}    | txn.services=shop,stock                      | true  | silent
             txn.services=shop        | txn.services=shop txn.xa.enabled=true        | true  | warns
-            txn.http.enabled=true    | txn.services=shop                            | true  | fails
+            txn.http.enabled=true    | txn.services=shop                            | true  | silent
             txn.xa.enabled=false     | txn.xa.enabled=true                          | true  | warns
-            txn.local.enabled=false  | txn.xa.enabled=true txn.local.enabled=false  | true  | fails
             txn.enabled=true         | txn.idempotency.enabled=true                 | true  | fails
             txn.enabled=true         | txn.messages.enabled=true                    | true  | warns
             txn.enabled=true         | txn.messages.enabled=${UNSET}                | true  | silent
@@ -77,7 +75,6 @@ class BuildTimeSettingsTests {
                 DistributedTransactionAutoConfiguration.class,
                 DistributedTransactionDisabledAutoConfiguration.class,
                 DistributedTransactionXaAutoConfiguration.class,
-                JoinedConnectionsAutoConfiguration.class,
                 IdempotencyAutoConfiguration.class);
         BuildTimeSettings settings = BuildTimeSettings.of(beans);
         configure(beans, deployed + " strict=true");

@@ -54,7 +54,7 @@ import reactor.core.publisher.Mono;
 @Tag("slow")
 class MaxHoldTimeTests {
 
-    private static final String LOCAL = "distlock.txn.enabled=true";
+    private static final String UNLISTED = "distlock.txn.enabled=true";
     private static final String JOINED = "distlock.txn.services=shop";
     private static final String JTA = "distlock.txn.xa.enabled=true";
     private static final Duration MAX = Duration.ofSeconds(3);
@@ -132,7 +132,7 @@ class MaxHoldTimeTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LOCAL, JOINED, JTA})
+    @ValueSource(strings = {UNLISTED, JOINED, JTA})
     void callbackThatHangsAfterADistributedCommitLosesTheLock(String mode) {
         service(mode).run(context -> {
             context.getBean(TransactionCoordinator.class).execute(ORDER, () -> {
@@ -176,7 +176,7 @@ class MaxHoldTimeTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LOCAL, JOINED, JTA})
+    @ValueSource(strings = {UNLISTED, JOINED, JTA})
     void lockOfAnInitiatorLastsUntilTheOutcome(String mode) {
         service(mode).run(context -> {
             TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
@@ -194,7 +194,7 @@ class MaxHoldTimeTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LOCAL, JOINED})
+    @ValueSource(strings = {UNLISTED, JOINED})
     void commitThatJoinsADistributedTransactionDoesNotSuspendTheLimit(String mode) {
         service(mode).run(context -> assertThatThrownBy(
                         () -> context.getBean(TransactionCoordinator.class).execute(ORDER, () -> {
@@ -234,7 +234,7 @@ class MaxHoldTimeTests {
     }
 
     private ApplicationContextRunner service(String mode) {
-        return mode.equals(LOCAL)
+        return mode.equals(UNLISTED)
                 ? runner
                 : runner.withBean(CommandsToSelf.class)
                         .withPropertyValues(

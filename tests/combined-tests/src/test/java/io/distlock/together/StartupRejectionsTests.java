@@ -99,6 +99,21 @@ class StartupRejectionsTests {
     }
 
     @Test
+    void removedPropertyIsRejected(CapturedOutput output) {
+        assertThatException().isThrownBy(() -> run(List.of(Correct.class), "--distlock.txn.local.enabled=false"));
+
+        assertThat(report(output))
+                .contains(ConfigProblem.UNKNOWN_PROPERTY.tag(), "distlock.txn.xa.non-xa-data-sources");
+    }
+
+    @Test
+    void remainingPropertyOfItsSectionPasses(CapturedOutput output) {
+        run(List.of(Correct.class), "--distlock.txn.local.excluded-managers=reports");
+
+        assertThat(output).doesNotContain(ConfigProblem.UNKNOWN_PROPERTY.tag(), ConfigProblem.UNUSED_PROPERTY.tag());
+    }
+
+    @Test
     void prefixThatTheApplicationBindsPasses(CapturedOutput output) {
         run(List.of(OwnSettings.class), "--spring.distlock.lease-time=1m");
 

@@ -34,7 +34,7 @@ class YamlSettingsTests {
     @ParameterizedTest
     @ValueSource(strings = {"1", "'yes'", "'on'", "'true '", ""})
     void switchesAreOn(String value) {
-        YamlApplication.with("enabled: %1$s, txn: {enabled: %1$s, local.enabled: %1$s }".formatted(value))
+        YamlApplication.with("enabled: %1$s, txn: {enabled: %1$s }".formatted(value))
                 .run(context ->
                         assertThat(context).hasSingleBean(LockEngines.class).hasSingleBean(TransactionEngines.class));
     }
@@ -52,7 +52,7 @@ class YamlSettingsTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"enabled", "strict", "fail-fast", "txn.enabled", "txn.local.enabled", "consensus.enabled"})
+    @ValueSource(strings = {"enabled", "strict", "fail-fast", "txn.enabled", "txn.xa.enabled", "consensus.enabled"})
     void invalidBooleanFailsStartup(String name) {
         YamlApplication.with(name + ": 2").run(context -> assertThat(context)
                 .getFailure()

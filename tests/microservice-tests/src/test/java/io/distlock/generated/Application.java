@@ -8,8 +8,6 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -87,13 +85,6 @@ final class Application implements AutoCloseable {
                 WEB + PERSISTENCE + DISTLOCK);
     }
 
-    static Application local(DatabaseServer server) {
-        return new Application(
-                runningPrograms(new Databases(server, "shop", true)).properties(LOG),
-                "shop",
-                WEB + PERSISTENCE + DISTLOCK);
-    }
-
     static Application caller(DatabaseServer server, int port, Application service) {
         return new Application(
                 new SpringApplicationBuilder()
@@ -133,11 +124,6 @@ final class Application implements AutoCloseable {
             RuntimeException failure = handler.failure;
             throw failure != null ? failure : e;
         }
-    }
-
-    /** Only meaningful if no transaction can complete after its response. */
-    List<String> takeLeakedConnections() {
-        return databases().takeLeaksOf(Objects.requireNonNull(context.getBean(Handler.class).thread));
     }
 
     /** Waits for phase two, the callbacks of incoming calls, and the return of all connections. */

@@ -36,7 +36,7 @@ final class Databases {
     private static final String HISTORY = "history VARCHAR(2000) DEFAULT ''";
 
     private final String prefix;
-    private final Map<Database, ObservedPool> pools = new EnumMap<>(Database.class);
+    private final Map<Database, HikariDataSource> pools = new EnumMap<>(Database.class);
     private final Map<Database, HikariDataSource> observers = new EnumMap<>(Database.class);
     private final Map<Database, String> cleanSessions = new EnumMap<>(Database.class);
 
@@ -138,12 +138,6 @@ final class Databases {
         return dirty;
     }
 
-    List<String> takeLeaksOf(Thread thread) {
-        return pools.values().stream()
-                .flatMap(pool -> pool.takeLeaksOf(thread).stream())
-                .toList();
-    }
-
     void closeObservers() {
         observers.values().forEach(HikariDataSource::close);
     }
@@ -230,8 +224,8 @@ final class Databases {
         return new JdbcTemplate(Objects.requireNonNull(observers.get(database)));
     }
 
-    private static ObservedPool connect(String url, int size) {
-        ObservedPool pool = new ObservedPool();
+    private static HikariDataSource connect(String url, int size) {
+        HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
         pool.setUsername(USER.isEmpty() ? null : USER);
         pool.setMaximumPoolSize(size);

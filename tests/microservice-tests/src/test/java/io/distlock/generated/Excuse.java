@@ -3,13 +3,11 @@ package io.distlock.generated;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.Problem;
 import io.distlock.diagnostics.catalog.JoinedProblem;
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.generated.Observation.Aspect;
 import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Manager;
 import io.distlock.generated.Options.Release;
 import io.distlock.generated.Options.Sql;
-import io.distlock.generated.Options.Update;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.transaction.annotation.Propagation;
@@ -21,21 +19,12 @@ enum Excuse {
     CLOSED_WITHOUT_COMMIT(JoinedProblem.CLOSED_WITHOUT_COMMIT),
     ENTITY_OUTSIDE_TRANSACTION(JoinedProblem.ENTITY_CHANGE_SURVIVES),
     OUTDATED_ENTITY(JoinedProblem.OUTDATED_ENTITY),
-    OUTDATED_AFTER_JDBC(LocalProblem.SQL_AFTER_JPA),
-    /** The local mode cannot see a transaction that such a manager begins, and therefore has no message. */
-    OWN_TRANSACTION(""),
     /** After an undone write, all tables can count as written, without a message. This excuses only lost entities, which name no step. */
     UNDETERMINED_TABLES(""),
-    AUTO_COMMITTED(LocalProblem.SQL_WITHOUT_TRANSACTION),
     ABORTED_BRANCH("current transaction is aborted|" + Pattern.quote(JoinedProblem.FAILED_STATEMENT.tag())),
     /** After a partial rollback of an insert, InnoDB keeps a gap lock that blocks other inserts. */
     GAP_LOCK(JoinedProblem.BLOCKED_BY_OWN_BRANCH),
-    SHARED_ROLLBACK(JoinedProblem.SHARED_ROLLBACK),
-    /** As in one enclosing transaction, the local mode cannot undo a single method. */
-    FAILED_METHOD("Local transaction of .* was rolled back|already marked as rollback-only"),
-    JPA_AFTER_JDBC("Already value .*ConnectionHolder.* bound to thread"),
-    /** After a read-only JPA method, the local transaction is invisible to a JDBC manager that is not a bean. */
-    OWN_MANDATORY("No existing transaction found for transaction marked with propagation 'mandatory'");
+    SHARED_ROLLBACK(JoinedProblem.SHARED_ROLLBACK);
 
     private final Pattern message;
 
@@ -50,30 +39,18 @@ enum Excuse {
 
     boolean isRejection() {
         return switch (this) {
-            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK, FAILED_METHOD, JPA_AFTER_JDBC, OWN_MANDATORY -> true;
+            case ABORTED_BRANCH, GAP_LOCK, SHARED_ROLLBACK -> true;
             default -> false;
         };
     }
 
     /** A called service only logs why it votes no, so a rejection can be among the warnings. */
     boolean appliesTo(Mode mode, Observation run) {
-        if (this == OWN_TRANSACTION) {
-            return mode.isLocal() && (mode.rollsBack() || run.hasFailed());
-        }
         if (this == UNDETERMINED_TABLES) {
-            return !mode.isLocal()
-                    && mode != Mode.UNANNOTATED
-                    && !run.get(Aspect.LOST_ENTITIES).isEmpty();
+            return mode != Mode.UNANNOTATED && !run.get(Aspect.LOST_ENTITIES).isEmpty();
         }
-        // The intended rollback comes before the commit that would report the failed method.
-        if (this == FAILED_METHOD && mode == Mode.LOCAL_ROLLBACK && !run.hasFailed()) {
-            return true;
-        }
-        boolean isOnlyLocal =
-                this == AUTO_COMMITTED || this == FAILED_METHOD || this == JPA_AFTER_JDBC || this == OWN_MANDATORY;
         boolean hasRolledBack = run.hasFailed() || (this == SHARED_ROLLBACK && mode.rollsBack());
-        return (mode.isLocal() || !isOnlyLocal)
-                && (hasRolledBack || !isRejection())
+        return (hasRolledBack || !isRejection())
                 && Stream.concat(run.get(Aspect.EXCEPTION).stream(), run.warnings().stream())
                         .anyMatch(message.asPredicate());
     }
@@ -81,28 +58,20 @@ enum Excuse {
     boolean isAbout(Place place) {
         Step step = place.step();
         return switch (this) {
-            case OWN_MANAGER, OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
+            case OWN_MANAGER -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
             case SECOND_COMMIT -> step.hasAny(Release.COMMIT, Release.AUTO_COMMIT);
             case CLOSED_WITHOUT_COMMIT -> step.hasAny(Release.NOTHING);
             // Hibernate writes all columns, so the surviving change also overwrites what SQL has changed in that row.
             case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange") || step.is("updateAccount");
-            case OUTDATED_ENTITY, OUTDATED_AFTER_JDBC -> step.is("updateAccount");
+            case OUTDATED_ENTITY -> step.is("updateAccount");
             case UNDETERMINED_TABLES ->
                 step.hasAny(Release.NOTHING, Release.ROLLBACK)
                         || (step.hasAny(Propagation.NESTED, Manager.OWN_JDBC, Manager.OWN_JPA) && step.rollsBack());
-            case AUTO_COMMITTED ->
-                !step.isBlock()
-                        && !place.position().hasTransaction()
-                        && !step.hasAny(Update.EVICT_TRANSACTIONAL, Update.PUT_TRANSACTIONAL);
             case ABORTED_BRANCH -> step.is("failingStatement") || step.hasAny(Sql.FAILING, Ending.FAILING_STATEMENT);
             case GAP_LOCK ->
                 !DatabaseServer.isPostgres()
                         && (step.rollsBack() || step.hasAny(Release.ROLLBACK, Release.NOTHING, Sql.FAILING));
             case SHARED_ROLLBACK -> step.is("secondConnection") || OWN_MANAGER.isAbout(place);
-            case FAILED_METHOD ->
-                step.rollsBack() && place.position().enter(step).suspensions() == 0;
-            case JPA_AFTER_JDBC -> step.hasAny(Manager.JDBC);
-            case OWN_MANDATORY -> step.hasAny(Manager.OWN_JDBC) && step.hasAny(Propagation.MANDATORY);
         };
     }
 }

@@ -28,13 +28,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Random programs that are correct without distlock give the same results as an initiator and as an incoming call with joined
- * connections, and as an initiator with local transactions.
+ * connections.
  *
  * <p>{@code -Dgenerated.seeds=7,42} selects programs. {@code -Dgenerated.duration=20m} instead checks consecutive seeds, starting at
  * {@code generated.first-seed}. A failure is printed as the body of a lambda for {@link Runner#run}.
@@ -49,14 +48,12 @@ class GeneratedProgramsIT {
 
     // Read before any program runs, because some fields are set on first use.
     private static List<String> fieldsBesidesPools;
-    private static List<String> fieldsBesidesManagers;
 
     @BeforeAll
     static void start() {
         server = DatabaseServer.start();
         runner = new Runner(server);
         fieldsBesidesPools = runner.beanFields(Mode.ALONE, DataSource.class);
-        fieldsBesidesManagers = runner.beanFields(Mode.ALONE, TransactionManager.class);
     }
 
     @AfterAll
@@ -72,17 +69,9 @@ class GeneratedProgramsIT {
     void programsBehaveAsTheyDoAlone() {
         Search search = new Search((program, mode) -> runner.run(program::run, mode), System.out::println);
 
-        seeds().forEach(seed -> {
-            for (Integration integration : Integration.values()) {
-                assertThatCode(() -> search.check(seed, integration))
-                        .as(
-                                "seed %d, %s:%n%s",
-                                seed,
-                                integration,
-                                Generator.program(seed, integration).toJava())
-                        .doesNotThrowAnyException();
-            }
-        });
+        seeds().forEach(seed -> assertThatCode(() -> search.check(seed))
+                .as("seed %d:%n%s", seed, Generator.program(seed).toJava())
+                .doesNotThrowAnyException());
 
         System.out.println(search.summary());
         assertThat(search.failures()).isEmpty();
@@ -98,13 +87,6 @@ class GeneratedProgramsIT {
     }
 
     @Test
-    void beansKeepTheirFieldsWithLocalTransactions() {
-        // Here the transaction managers have such proxies instead.
-        assertThat(runner.beanFields(Mode.LOCAL_COMMIT, TransactionManager.class))
-                .containsAll(fieldsBesidesManagers);
-    }
-
-    @Test
     void callThatEscapesTheRollbackIsFoundAndShrunk() {
         Search search = new Search(
                 (program, mode) -> runner.run(program::run, mode == Mode.CALL_ROLLBACK ? Mode.UNANNOTATED : mode),
@@ -112,7 +94,7 @@ class GeneratedProgramsIT {
 
         LongStream.range(0, DEFAULT_SEEDS)
                 .takeWhile(seed -> search.failures().isEmpty())
-                .forEach(seed -> search.check(seed, Integration.JOINED));
+                .forEach(seed -> search.check(seed));
 
         assertThat(search.failures()).singleElement().satisfies(failure -> {
             assertThat(failure.mode()).isEqualTo(Mode.CALL_ROLLBACK);
@@ -176,7 +158,7 @@ class GeneratedProgramsIT {
 
         assertThat(runner.run(program::run, Mode.ALONE).get(Aspect.STALE_ENTRIES))
                 .hasSize(1);
-        assertThat(Integration.JOINED.allows(program)).isFalse();
+        assertThat(Limits.allow(program)).isFalse();
     }
 
     private static Step step(String name, List<Object> arguments, Step... body) {

@@ -1,6 +1,5 @@
 package io.distlock.generated;
 
-import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Item;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -15,17 +14,16 @@ final class Generator {
     private static final int ATTEMPTS_MAX = 30;
     private static final int FAVORITE_PERCENT = 80;
 
-    private final Integration integration;
     private final SplittableRandom random;
     private final int commonPercent;
     private final List<String> operations = new ArrayList<>();
     private final List<Object> favorites = new ArrayList<>();
 
-    private Generator(long seed, Integration integration) {
-        this.integration = integration;
+    private Generator(long seed) {
+
         random = new SplittableRandom(seed);
         commonPercent = random.nextInt(30, 90);
-        List<Theme> themes = Theme.allOf(integration);
+        List<Theme> themes = Theme.all();
         Theme main = themes.get(Math.floorMod(seed, themes.size()));
         operations.addAll(main.operations());
         random.ints(main.favorites().isEmpty() ? random.nextInt(3) : 0, 0, themes.size())
@@ -33,17 +31,13 @@ final class Generator {
         favorites.addAll(main.favorites());
         // Steps only interact if they use the same cache.
         favorites.add(List.of(Item.values()).get(random.nextInt(Item.values().length)));
-        if (integration == Integration.LOCAL && !favorites.contains(Ending.READ_ONLY)) {
-            // Any failed method rolls back the whole transaction, which leaves little to compare.
-            favorites.add(Ending.COMMIT);
-        }
     }
 
-    static Step program(long seed, Integration integration) {
-        Generator generator = new Generator(seed, integration);
+    static Step program(long seed) {
+        Generator generator = new Generator(seed);
         return generator.filled(
                 Stream.generate(() -> generator.call("request"))
-                        .filter(integration::allows)
+                        .filter(Limits::allow)
                         .findFirst()
                         .orElseThrow(),
                 new Position(List.of()));
@@ -59,10 +53,10 @@ final class Generator {
             boolean nests = inside.depth() < DEPTH_MAX && random.nextInt(3) == 0;
             Stream.generate(() -> call(nests ? "transaction" : operations.get(random.nextInt(operations.size()))))
                     .limit(ATTEMPTS_MAX)
-                    .map(step -> integration.allows(step, inside) || nests
+                    .map(step -> Limits.allow(step, inside) || nests
                             ? step
                             : call("transaction").withBody(List.of(step)))
-                    .filter(step -> integration.allows(step, inside) && (!step.isBlock() || inside.depth() < DEPTH_MAX))
+                    .filter(step -> Limits.allow(step, inside) && (!step.isBlock() || inside.depth() < DEPTH_MAX))
                     .findFirst()
                     .ifPresent(step -> body.add(step.isBlock() ? filled(step, inside) : step));
         }

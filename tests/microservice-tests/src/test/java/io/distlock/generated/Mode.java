@@ -1,5 +1,7 @@
 package io.distlock.generated;
 
+import java.util.List;
+
 /** How a program runs. */
 enum Mode {
     /** Without distlock. */
@@ -10,20 +12,18 @@ enum Mode {
     INITIATOR_COMMIT,
     INITIATOR_ROLLBACK,
     CALL_COMMIT,
-    CALL_ROLLBACK,
-    /** As an initiator with local transactions. The other modes with distlock use joined connections. */
-    LOCAL_COMMIT,
-    LOCAL_ROLLBACK;
+    CALL_ROLLBACK;
+
+    /** Those that are compared with the runs without distlock. */
+    static List<Mode> withDistlock() {
+        return List.of(UNANNOTATED, INITIATOR_COMMIT, INITIATOR_ROLLBACK, CALL_COMMIT, CALL_ROLLBACK);
+    }
 
     boolean isCall() {
         return this == CALL_COMMIT || this == CALL_ROLLBACK;
     }
 
-    boolean isLocal() {
-        return this == LOCAL_COMMIT || this == LOCAL_ROLLBACK;
-    }
-
     boolean rollsBack() {
-        return this == INITIATOR_ROLLBACK || this == CALL_ROLLBACK || this == LOCAL_ROLLBACK;
+        return this == INITIATOR_ROLLBACK || this == CALL_ROLLBACK;
     }
 }

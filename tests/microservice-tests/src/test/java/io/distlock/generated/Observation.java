@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 record Observation(Map<Aspect, List<String>> aspects, List<String> warnings, Set<String> returned) {
 
     enum Aspect {
-        LEAKS,
         POOL,
         THREAD,
         THREAD_LOCALS,

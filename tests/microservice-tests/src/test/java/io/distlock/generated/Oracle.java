@@ -51,20 +51,16 @@ final class Oracle {
         Stream.of(Excuse.values())
                 .filter(excuse -> applies(excuse, mode, actual))
                 .forEach(excuses::add);
-        if (excuses.contains(Excuse.OWN_TRANSACTION)) {
-            // Such a transaction also commits the SQL that has followed a read-only method.
-            excuses.add(Excuse.AUTO_COMMITTED);
-        }
         List<Place> warned = placesOf(excuses, excuse -> !excuse.isRejection());
         List<Place> rejected = placesOf(excuses, Excuse::isRejection);
         if (!rejected.isEmpty()) {
-            return new Verdict(excuses, afterRejection(mode, rejected.get(0), actual, warned));
+            return new Verdict(excuses, afterRejection(rejected.get(0), actual, warned));
         }
         if (actual.hasFailed()) {
             // The exception explains why the effects differ.
             return new Verdict(Set.of(), differences.subList(0, 1));
         }
-        return new Verdict(excuses, allowingEnclosed(mode, expected, actual, warned));
+        return new Verdict(excuses, allowingEnclosed(expected, actual, warned));
     }
 
     private boolean applies(Excuse excuse, Mode mode, Observation actual) {
@@ -75,7 +71,7 @@ final class Oracle {
      * The transaction must have rolled back, and the steps before the rejected one must have given their results. The exception can come from
      * any later step, or from the commit, so the run shows how far the program got.
      */
-    private List<Difference> afterRejection(Mode mode, Place rejected, Observation actual, List<Place> warned) {
+    private List<Difference> afterRejection(Place rejected, Observation actual, List<Place> warned) {
         Set<String> earlier = places.stream()
                 .takeWhile(place -> !place.equals(rejected))
                 .map(Place::path)
@@ -85,7 +81,6 @@ final class Oracle {
         Observation expected = rolledBackAfter(
                 place -> earlier.contains(place.path()) || actual.returned().contains(place.path()));
         return allowingEnclosed(
-                mode,
                 expected.keeping(Aspect.RESULTS, isEarlier).with(Aspect.EXCEPTION, actual.get(Aspect.EXCEPTION)),
                 actual.keeping(Aspect.RESULTS, isEarlier),
                 warned);
@@ -110,10 +105,10 @@ final class Oracle {
                 .orElseThrow();
     }
 
-    private List<Difference> allowingEnclosed(Mode mode, Observation expected, Observation actual, List<Place> warned) {
+    private List<Difference> allowingEnclosed(Observation expected, Observation actual, List<Place> warned) {
         Observation wanted = expected.without(warned);
         Observation seen = actual.without(warned);
-        if (wanted.get(Aspect.RESULTS).equals(seen.get(Aspect.RESULTS)) || !isEnclosedModelFor(mode)) {
+        if (wanted.get(Aspect.RESULTS).equals(seen.get(Aspect.RESULTS)) || !isEnclosedAModel()) {
             return differences(wanted, seen);
         }
         Observation other = enclosed.obtain().without(warned);
@@ -124,9 +119,8 @@ final class Oracle {
     }
 
     /** One transaction also keeps its first route and the writes of failed methods, which joined connections must not. */
-    private boolean isEnclosedModelFor(Mode mode) {
-        return mode.isLocal()
-                || places.stream().map(Place::step).noneMatch(step -> step.is("route") || step.rollsBack());
+    private boolean isEnclosedAModel() {
+        return places.stream().map(Place::step).noneMatch(step -> step.is("route") || step.rollsBack());
     }
 
     private List<Difference> differences(Observation expected, Observation actual) {

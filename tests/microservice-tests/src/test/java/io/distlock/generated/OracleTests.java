@@ -109,7 +109,6 @@ class OracleTests {
 
         assertThat(program(rows(), INSERT).differences(lostEntities())).containsExactly(Aspect.LOST_ENTITIES);
         assertThat(undoing.differences(Mode.UNANNOTATED, lostEntities())).containsExactly(Aspect.LOST_ENTITIES);
-        assertThat(undoing.differences(Mode.LOCAL_COMMIT, lostEntities())).containsExactly(Aspect.LOST_ENTITIES);
     }
 
     @Test
@@ -119,19 +118,11 @@ class OracleTests {
     }
 
     @Test
-    void managerThatIsNoBeanNeedsNoWarningOnlyAfterLocalRollback() {
+    void managerThatIsNoBeanExcusesNoRowWithoutAWarning() {
         Program program = program(
-                rows("joined /1/1/", "joined /2/", "joined /3/1/"),
-                step("transaction", List.of(Manager.OWN_JDBC, Propagation.REQUIRED, Ending.COMMIT), INSERT),
-                INSERT,
-                transaction(Propagation.REQUIRED, INSERT));
+                rows("joined /1/1/"),
+                step("transaction", List.of(Manager.OWN_JDBC, Propagation.REQUIRED, Ending.COMMIT), INSERT));
 
-        assertThat(program.judge(Mode.LOCAL_ROLLBACK, rows("joined /1/1/", "joined /2/")))
-                .isEqualTo(new Verdict(Set.of(Excuse.OWN_TRANSACTION, Excuse.AUTO_COMMITTED), List.of()));
-        assertThat(program.differences(Mode.LOCAL_ROLLBACK, rows("joined /3/1/")))
-                .containsExactly(Aspect.ROWS);
-        assertThat(program.differences(Mode.LOCAL_COMMIT, rows("joined /2/", "joined /3/1/")))
-                .containsExactly(Aspect.ROWS);
         assertThat(program.differences(Mode.INITIATOR_ROLLBACK, rows("joined /1/1/")))
                 .containsExactly(Aspect.ROWS);
     }

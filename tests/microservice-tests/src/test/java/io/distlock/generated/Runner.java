@@ -27,7 +27,6 @@ final class Runner implements AutoCloseable {
     private final Application alone;
     private final Application service;
     private final Application caller;
-    private final Application local;
     private final Warnings warnings;
 
     Runner(DatabaseServer server) {
@@ -35,9 +34,8 @@ final class Runner implements AutoCloseable {
         alone = Application.withoutDistlock(server);
         service = Application.service(server, callerPort);
         caller = Application.caller(server, callerPort, service);
-        local = Application.local(server);
         warnings = new Warnings();
-        Stream.of(service, caller, local).forEach(application -> warnings.observe(application.context));
+        Stream.of(service, caller).forEach(application -> warnings.observe(application.context));
     }
 
     Observation run(Consumer<Work> program, Mode mode) {
@@ -50,14 +48,12 @@ final class Runner implements AutoCloseable {
         warnings.take();
 
         List<String> failure = failureOf(() -> execute(() -> program.accept(work), work, mode));
-        List<String> leaks = mode.isLocal() ? application.takeLeakedConnections() : List.of();
         application.awaitIdle();
 
         List<String> logged = warnings.take();
         Map<Aspect, List<String>> seen = new EnumMap<>(Aspect.class);
         Stream.of(Aspect.values()).forEach(aspect -> seen.put(aspect, work.journal.get(aspect)));
         seen.put(Aspect.EXCEPTION, failure);
-        seen.put(Aspect.LEAKS, leaks);
         seen.put(
                 Aspect.POOL,
                 Stream.concat(
@@ -82,13 +78,12 @@ final class Runner implements AutoCloseable {
     @Override
     public void close() {
         warnings.close();
-        List.of(local, caller, service, alone).forEach(Application::close);
+        List.of(caller, service, alone).forEach(Application::close);
     }
 
     private Application applicationOf(Mode mode) {
         return switch (mode) {
             case ALONE, ENCLOSED -> alone;
-            case LOCAL_COMMIT, LOCAL_ROLLBACK -> local;
             default -> service;
         };
     }

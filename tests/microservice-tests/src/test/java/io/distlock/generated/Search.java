@@ -19,7 +19,6 @@ final class Search {
         /** Whether a program with this symptom has all steps of this failure, and therefore probably the same cause. */
         boolean explains(Failure other) {
             return other.difference.aspect() == difference.aspect()
-                    && other.mode.isLocal() == mode.isLocal()
                     && program.flattened()
                             .allMatch(step -> other.program.flattened().anyMatch(step::isSimplificationOf));
         }
@@ -51,8 +50,8 @@ final class Search {
         this.listener = listener;
     }
 
-    void check(long seed, Integration integration) {
-        Step program = Generator.program(seed, integration);
+    void check(long seed) {
+        Step program = Generator.program(seed);
         programs++;
         Oracle oracle = oracleOf(program);
         // Whether a program fails alone, or leaves its own cache stale, depends on the order of its steps, which only a
@@ -62,14 +61,14 @@ final class Search {
             return;
         }
         boolean allEqual = true;
-        for (Mode mode : integration.modes()) {
+        for (Mode mode : Mode.withDistlock()) {
             Verdict verdict = oracle.judge(mode);
             allEqual &= verdict.isEqual();
             count(verdict);
             for (Difference difference : verdict.differences()) {
                 Failure found = new Failure(seed, mode, program, difference);
                 if (failures.stream().noneMatch(known -> known.explains(found))) {
-                    Failure shrunk = shrink(found, integration);
+                    Failure shrunk = shrink(found);
                     failures.add(shrunk);
                     listener.accept(shrunk);
                 }
@@ -105,12 +104,12 @@ final class Search {
         }
     }
 
-    private Failure shrink(Failure original, Integration integration) {
+    private Failure shrink(Failure original) {
         AtomicReference<Difference> last = new AtomicReference<>(original.difference());
         Mode mode = original.mode();
         Step smallest = Shrinker.shrink(original.program(), program -> {
             Optional<Difference> same = Optional.of(program)
-                    .filter(integration::allows)
+                    .filter(Limits::allow)
                     .map(this::oracleOf)
                     .filter(oracle -> oracle.alone().isCorrect())
                     .stream()

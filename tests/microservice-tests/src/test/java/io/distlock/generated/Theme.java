@@ -1,9 +1,7 @@
 package io.distlock.generated;
 
-import io.distlock.generated.Options.Ending;
 import io.distlock.generated.Options.Manager;
 import java.util.List;
-import org.springframework.transaction.annotation.Propagation;
 
 /**
  * Operations that interact.
@@ -19,34 +17,20 @@ record Theme(List<String> operations, List<Object> favorites) {
     private static final Theme KEPT_ENTRIES = of("insert", "readUntouched", "countAttempt", "updateCached");
     private static final Theme CALLBACKS = of("publish", "queue", "register", "mailAfterCommit");
 
-    static List<Theme> allOf(Integration integration) {
-        return switch (integration) {
-            case JOINED ->
-                List.of(
-                        of("insert", "select", "updateRow"),
-                        of("insert", "select", "failingStatement"),
-                        of("select", "secondConnection"),
-                        of("route", "insert", "select", "findAccount", "changeAccount"),
-                        of("sessionSql", "withVariable", "insert"),
-                        of("persist", "nextNumbers"),
-                        of("findAccount", "changeAccount", "rejectedChange", "persist"),
-                        of("findAccount", "changeAccount", "updateAccount").favoring(Manager.JPA, Manager.JDBC),
-                        ENTITY_CACHE,
-                        CACHES,
-                        KEPT_ENTRIES,
-                        CALLBACKS);
-            case LOCAL ->
-                List.of(
-                        of("insert", "select", "updateRow").favoring(Ending.READ_ONLY),
-                        of("insert", "select", "failingStatement"),
-                        of("insert", "select", "findAccount").favoring(Manager.JPA, Manager.JDBC, Manager.OWN_JDBC),
-                        of("persist", "nextNumbers", "withVariable", "insert"),
-                        of("changeAccount", "updateAccount").favoring(Manager.JPA, Manager.JDBC, Propagation.REQUIRED),
-                        ENTITY_CACHE,
-                        CACHES,
-                        KEPT_ENTRIES,
-                        CALLBACKS);
-        };
+    static List<Theme> all() {
+        return List.of(
+                of("insert", "select", "updateRow"),
+                of("insert", "select", "failingStatement"),
+                of("select", "secondConnection"),
+                of("route", "insert", "select", "findAccount", "changeAccount"),
+                of("sessionSql", "withVariable", "insert"),
+                of("persist", "nextNumbers"),
+                of("findAccount", "changeAccount", "rejectedChange", "persist"),
+                of("findAccount", "changeAccount", "updateAccount").favoring(Manager.JPA, Manager.JDBC),
+                ENTITY_CACHE,
+                CACHES,
+                KEPT_ENTRIES,
+                CALLBACKS);
     }
 
     private static Theme of(String... operations) {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder;
-import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
+import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,11 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.IllegalTransactionStateException;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Local work on dynamic-datasource, with the route set as {@code @DS} sets it. */
@@ -48,8 +49,8 @@ class DynamicRouteChangeTests {
     @ValueSource(strings = {"west", "cluster"})
     void writeToASecondDatabaseIsRejected(String second) {
         assertThatThrownBy(() -> writeTo("east", second))
-                .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContaining(LocalProblem.SECOND_ROUTE.tag());
+                .isInstanceOf(TransactionRolledBackException.class)
+                .hasMessageContaining(JoinedProblem.PREPARE_WITHOUT_SERVICES.tag());
 
         assertThat(rows("east")).isZero();
     }
@@ -73,22 +74,24 @@ class DynamicRouteChangeTests {
                 .withConfiguration(AutoConfigurations.of(
                         DistributedTransactionAutoConfiguration.class,
                         DistributedTransactionAdviceAutoConfiguration.class))
-                .withBean("local", PlatformTransactionManager.class, () -> new JdbcTransactionManager(router))
+                .withBean(DataSource.class, () -> router)
+                .withUserConfiguration(Manager.class)
                 .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true")
                 .run(context -> context.getBean(TransactionCoordinator.class)
                         .execute(TransactionOptions.of("order"), () -> {
                             for (String route : routes) {
-                                write(context.getBean("local", PlatformTransactionManager.class), route);
+                                write(context.getBean(JdbcTransactionManager.class), route);
                             }
                             return true;
                         }));
     }
 
-    private void write(PlatformTransactionManager manager, String route) {
+    private static void write(JdbcTransactionManager manager, String route) {
         DynamicDataSourceContextHolder.push(route);
         try {
             new TransactionTemplate(manager)
-                    .executeWithoutResult(status -> new JdbcTemplate(router).update("INSERT INTO entry VALUES (1)"));
+                    .executeWithoutResult(status -> new JdbcTemplate(Objects.requireNonNull(manager.getDataSource()))
+                            .update("INSERT INTO entry VALUES (1)"));
         } finally {
             DynamicDataSourceContextHolder.poll();
         }
@@ -98,5 +101,13 @@ class DynamicRouteChangeTests {
         return new JdbcTemplate(router.getDataSource(name))
                 .queryForList("SELECT id FROM entry")
                 .size();
+    }
+
+    static class Manager {
+
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
     }
 }

@@ -17,7 +17,6 @@ public final class Catalogs {
                         LockProblem.values(),
                         ConsensusProblem.values(),
                         TransactionProblem.values(),
-                        LocalProblem.values(),
                         JoinedProblem.values(),
                         JtaProblem.values(),
                         DatabaseProblem.values(),

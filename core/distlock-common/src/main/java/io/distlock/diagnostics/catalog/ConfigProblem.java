@@ -13,7 +13,7 @@ import io.distlock.diagnostics.Problem;
 public enum ConfigProblem implements Problem {
     /**
      * A property below {@code distlock} is misspelled: its name differs from a known one by at most two characters, is the beginning of one,
-     * lacks one of its sections, or is indented below {@code spring} or {@code server}. It has no effect.
+     * lacks one of its sections, or is indented below {@code spring} or {@code server}. It has no effect, like a property that was removed.
      *
      * <p>The check never logs values. It skips empty values, your own {@code @ConfigurationProperties} prefixes, native images, and names that
      * a placeholder in another property or in a bean's class refers to. For environment variables and system properties, see

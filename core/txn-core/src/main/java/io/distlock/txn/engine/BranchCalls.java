@@ -19,8 +19,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface BranchCalls {
 
-    /** Names of the participants that can be called. */
+    /** Names of the participants that can have prepared branches. Votes, phase-two commands and recovery involve only these. */
     Set<String> participants();
+
+    /** Whether a participant can be enlisted. That includes those that never prepare. */
+    default boolean knows(String participant) {
+        return participants().contains(participant);
+    }
 
     /** Whether the participant can commit a branch that was not prepared. */
     boolean isOnePhase(String participant);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +52,7 @@ public final class ParticipantCalls implements BranchCalls {
     private static final Duration PARALLEL_FROM = Duration.ofMillis(2);
 
     private final TreeMap<String, TransactionParticipant> participants = new TreeMap<>(ParticipantNames.ORDER);
+    private final Set<String> preparing = new TreeSet<>(ParticipantNames.ORDER);
     private final Map<String, ResponseTime> responseTimes = new HashMap<>();
     private final Map<String, BackgroundRollbacks> backgroundRollbacks = new ConcurrentHashMap<>();
     private final Map<String, RemainingRollbacks> remainingRollbacks = new ConcurrentHashMap<>();
@@ -111,6 +113,9 @@ public final class ParticipantCalls implements BranchCalls {
                                 participant.getClass().getName()));
             }
             responseTimes.put(participant.name(), new ResponseTime());
+            if (!(participant instanceof OnePhaseParticipant onePhase) || onePhase.canPrepare()) {
+                preparing.add(participant.name());
+            }
         }
         this.stores = new StoreLimits(participants, threads, timer);
         this.timer = timer;
@@ -120,7 +125,12 @@ public final class ParticipantCalls implements BranchCalls {
 
     @Override
     public Set<String> participants() {
-        return Collections.unmodifiableSet(participants.keySet());
+        return Collections.unmodifiableSet(preparing);
+    }
+
+    @Override
+    public boolean knows(String participant) {
+        return participants.containsKey(participant);
     }
 
     @Override

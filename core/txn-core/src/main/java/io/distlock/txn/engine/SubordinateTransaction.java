@@ -169,7 +169,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
     }
 
     private BranchId enlistBelow(BranchId parent, String participant, IntSupplier number) {
-        if (!calls.participants().contains(participant)) {
+        if (!calls.knows(participant)) {
             throw new IllegalArgumentException(
                     "This process has no participant '%s', only %s".formatted(participant, calls.participants()));
         }
@@ -398,7 +398,7 @@ public final class SubordinateTransaction implements AdoptingTransaction {
             }
             undone = true;
             branches.forEach((of, progress) -> {
-                if (progress != Progress.ENDED && calls.participants().contains(of.participant())) {
+                if (progress != Progress.ENDED && calls.knows(of.participant())) {
                     (unanswered.contains(of) ? inBackground : awaited).add(of);
                 }
             });

@@ -1,17 +1,13 @@
 package io.distlock.txn.spi;
 
 /**
- * A local transaction of the thread that commits: a plain {@code DataSource}, which cannot be prepared. It is safe in two cases, and
- * refused in all others: it is the only branch, or the decision log is in its own database, so that one commit makes both its work and
- * the decision durable (in the field's words a <em>last resource</em>, in its safe form).
+ * A local transaction of the committing thread in the database of the decision log. It is not prepared, because one commit makes both its
+ * work and the decision durable (a <em>logging last resource</em>).
  */
 public interface LocalBranch {
 
-    /** What it is, for messages: the name of the {@code DataSource} or transaction manager. */
+    /** What it is, for messages: the name of the {@code DataSource}. */
     String name();
-
-    /** Whether this log's records can be written in the branch's own transaction. */
-    boolean canCarryDecisionsOf(DecisionLog log);
 
     /**
      * Commits the work alone.

@@ -12,4 +12,12 @@ public interface OnePhaseParticipant extends TransactionParticipant {
      * @return false if the branch has rolled back instead
      */
     boolean commitOnePhase(BranchId branch) throws Exception;
+
+    /**
+     * Whether a branch with changes can be prepared. If not, it votes to roll back unless it is the only one, and recovery ignores this
+     * participant. The result never changes.
+     */
+    default boolean canPrepare() {
+        return true;
+    }
 }

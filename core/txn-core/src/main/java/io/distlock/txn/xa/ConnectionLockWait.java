@@ -108,7 +108,7 @@ public final class ConnectionLockWait {
      * @param elapsed how long the work ran, which tells the limit from {@code NOWAIT}
      * @param earlierCalls the prepared branches of the same transaction in this database
      */
-    public static void explain(
+    static void explain(
             Transaction transaction, Duration limit, Duration elapsed, Throwable failure, List<BranchId> earlierCalls) {
         SQLException timeout = lockTimeoutIn(failure);
         if (timeout == null || elapsed.compareTo(limit.dividedBy(2)) < 0) {

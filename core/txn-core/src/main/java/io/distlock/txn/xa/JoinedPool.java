@@ -4,6 +4,8 @@ import io.distlock.jdbc.DriverConnection;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.conflict.TableConflicts;
+import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.spi.Vote;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -97,6 +99,15 @@ public final class JoinedPool {
     public XaBranch open(Transaction transaction, XAResource resource, BranchConnection connection, boolean detaches)
             throws XAException {
         return participant.open(transaction, resource, connection, detaches);
+    }
+
+    /** Takes the vote of a branch without changes before the commit, which ends it. Returns false if it has doomed the transaction. */
+    public boolean endUnchanged(AdoptingTransaction transaction, XaBranch branch) throws Exception {
+        if (participant.prepare(branch.id()) != Vote.READ_ONLY) {
+            return false;
+        }
+        transaction.votedReadOnly(branch.id());
+        return true;
     }
 
     /** The pool's isolation level, which is read only once, from a connection that still has it. */

@@ -16,7 +16,7 @@ public record PreparedSiblings(List<BranchId> branches, long connectionsHeld) {
 
     /** Asks the resource, unless the call is the first of its transaction. Blocks. */
     public static PreparedSiblings of(XaParticipant resource, BranchId call) throws Exception {
-        if (FIRST_CALL.matcher(call.branch()).matches()) {
+        if (!resource.canPrepare() || FIRST_CALL.matcher(call.branch()).matches()) {
             return new PreparedSiblings(List.of(), 0);
         }
         List<BranchId> prepared = resource.sessions().call(XaScan::list).stream()

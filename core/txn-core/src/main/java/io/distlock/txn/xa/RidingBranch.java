@@ -2,8 +2,8 @@ package io.distlock.txn.xa;
 
 import io.distlock.txn.log.jdbc.CommitRefusedException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
-import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
+import io.distlock.txn.spi.LocalBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -14,7 +14,14 @@ import org.slf4j.LoggerFactory;
  * The local transaction of a database in which the log is: it needs no prepare, since the decision is written in it. Confined to the
  * thread that ends the transaction.
  */
-public final class RidingBranch implements JdbcLocalBranch {
+public final class RidingBranch implements LocalBranch {
+
+    /** Statements that commit with the branch. */
+    @FunctionalInterface
+    public interface Write {
+
+        void run(Connection connection) throws SQLException;
+    }
 
     private static final Logger log = LoggerFactory.getLogger(RidingBranch.class);
 
@@ -33,12 +40,7 @@ public final class RidingBranch implements JdbcLocalBranch {
         return name;
     }
 
-    @Override
-    public boolean canCarryDecisionsOf(DecisionLog other) {
-        return other == decisions;
-    }
-
-    @Override
+    /** Runs the statements, unless the branch belongs to another data source or is known to be unable to commit. */
     public void writeIfIn(DataSource dataSource, Write write) throws SQLException {
         if (decisions.livesIn(dataSource)
                 && !enlisted.isBack()

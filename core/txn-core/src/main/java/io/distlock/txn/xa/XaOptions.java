@@ -10,8 +10,9 @@ import java.time.Duration;
  *     its end
  * @param sessionsMax how many sessions of its own the participant opens at the most, to finish branches and to look for them
  * @param idleTimeout after which such a session is closed; looked at with each pass of recovery
+ * @param canPrepare whether branches may be prepared; if not, the participant opens no session of its own, and needs no privileges
  */
-public record XaOptions(boolean releasedAtPrepare, int sessionsMax, Duration idleTimeout) {
+public record XaOptions(boolean releasedAtPrepare, int sessionsMax, Duration idleTimeout, boolean canPrepare) {
 
     public XaOptions {
         if (sessionsMax < 1) {
@@ -21,18 +22,22 @@ public record XaOptions(boolean releasedAtPrepare, int sessionsMax, Duration idl
 
     /** Branches keep their sessions; up to 4 of its own, closed after 30 seconds. */
     public static XaOptions defaults() {
-        return new XaOptions(false, 4, Duration.ofSeconds(30));
+        return new XaOptions(false, 4, Duration.ofSeconds(30), true);
     }
 
     public XaOptions withReleasedAtPrepare(boolean value) {
-        return new XaOptions(value, sessionsMax, idleTimeout);
+        return new XaOptions(value, sessionsMax, idleTimeout, canPrepare);
     }
 
     public XaOptions withSessionsMax(int value) {
-        return new XaOptions(releasedAtPrepare, value, idleTimeout);
+        return new XaOptions(releasedAtPrepare, value, idleTimeout, canPrepare);
     }
 
     public XaOptions withIdleTimeout(Duration value) {
-        return new XaOptions(releasedAtPrepare, sessionsMax, value);
+        return new XaOptions(releasedAtPrepare, sessionsMax, value, canPrepare);
+    }
+
+    public XaOptions withCanPrepare(boolean value) {
+        return new XaOptions(releasedAtPrepare, sessionsMax, idleTimeout, value);
     }
 }

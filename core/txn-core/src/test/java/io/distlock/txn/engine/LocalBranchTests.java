@@ -1,7 +1,6 @@
 package io.distlock.txn.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.txn.Outcome;
@@ -9,7 +8,6 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.log.memory.MemoryDecisionLog;
 import io.distlock.txn.log.memory.MemoryDecisions;
-import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
 import java.time.Duration;
@@ -46,7 +44,7 @@ class LocalBranchTests {
 
     @Test
     void localTransactionAloneCommitsWithoutARecord() {
-        FakeLocal local = new FakeLocal(false);
+        FakeLocal local = new FakeLocal();
         engine.enlist(transaction, local);
 
         Outcome outcome = transaction.commit();
@@ -57,7 +55,7 @@ class LocalBranchTests {
 
     @Test
     void localTransactionCarriesTheDecisionOfOthers() {
-        FakeLocal local = new FakeLocal(true);
+        FakeLocal local = new FakeLocal();
         engine.enlist(transaction, local);
         transaction.enlist("stock");
 
@@ -69,42 +67,26 @@ class LocalBranchTests {
     }
 
     @Test
-    void branchBesideALocalTransactionOutsideOfTheLogIsRefused() {
-        engine.enlist(transaction, new FakeLocal(false));
-
-        assertThatIllegalStateException()
-                .isThrownBy(() -> transaction.enlist("stock"))
-                .withMessageContainingAll("'orders'", "'stock'", "'memory'", "JDBC log", "TCC");
-    }
-
-    @Test
-    void localTransactionOutsideOfTheLogBesideABranchIsRefused() {
+    void withdrawnLocalTransactionTakesNoPartInTheDecision() {
+        FakeLocal local = new FakeLocal();
+        engine.enlist(transaction, local);
         transaction.enlist("stock");
-        FakeLocal local = new FakeLocal(false);
 
-        assertThatIllegalStateException().isThrownBy(() -> engine.enlist(transaction, local));
+        ((AdoptingTransaction) transaction).withdrawLocalBranch();
+        Outcome outcome = transaction.commit();
 
-        transaction.rollback();
+        assertThat(outcome).isInstanceOf(Outcome.Committed.class);
         assertThat(local.calls).isEmpty();
+        assertThat(stock.calls).containsExactly("commitOnePhase");
     }
 
     private static final class FakeLocal implements LocalBranch {
 
         final List<String> calls = new ArrayList<>();
-        private final boolean inDatabaseOfTheLog;
-
-        FakeLocal(boolean inDatabaseOfTheLog) {
-            this.inDatabaseOfTheLog = inDatabaseOfTheLog;
-        }
 
         @Override
         public String name() {
             return "orders";
-        }
-
-        @Override
-        public boolean canCarryDecisionsOf(DecisionLog log) {
-            return inDatabaseOfTheLog;
         }
 
         @Override

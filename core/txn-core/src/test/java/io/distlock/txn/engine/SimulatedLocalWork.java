@@ -4,7 +4,6 @@ import io.distlock.simulation.Simulation;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.spi.CommitResult;
 import io.distlock.txn.spi.Decision;
-import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
 import java.util.function.Consumer;
@@ -35,11 +34,6 @@ final class SimulatedLocalWork implements LocalBranch {
     @Override
     public String name() {
         return "local";
-    }
-
-    @Override
-    public boolean canCarryDecisionsOf(DecisionLog log) {
-        return true;
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.distlock.txn.faults;
 
 import io.distlock.txn.log.jdbc.CommitRefusedException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
-import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
 import java.sql.Connection;
@@ -22,11 +21,6 @@ final class RidingBranch implements LocalBranch {
     @Override
     public String name() {
         return "debit";
-    }
-
-    @Override
-    public boolean canCarryDecisionsOf(DecisionLog other) {
-        return other == log;
     }
 
     @Override

@@ -22,6 +22,7 @@ public final class ReservedPool implements AutoCloseable {
 
     private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
     private static final String DRUID = "com.alibaba.druid.pool.DruidDataSource";
+    private static final String UNWRAPPER = "org.springframework.boot.jdbc.DataSourceUnwrapper";
 
     private final DataSource dataSource;
     private final Runnable close;
@@ -39,7 +40,7 @@ public final class ReservedPool implements AutoCloseable {
      * @return empty if there is no supported pool behind the data source, or HikariCP is absent
      */
     public static Optional<ReservedPool> like(DataSource original, String name, int size, Duration timeout) {
-        if (!isPresent(HIKARI)) {
+        if (!isPresent(HIKARI) || !isPresent(UNWRAPPER)) {
             return Optional.empty();
         }
         return isolated(() -> HikariPools.like(original, name, size, timeout)
@@ -59,7 +60,9 @@ public final class ReservedPool implements AutoCloseable {
 
     /** The JDBC URL of the HikariCP pool behind a data source, if there is one. Opens no connection. */
     public static Optional<String> urlOf(DataSource original) {
-        return isPresent(HIKARI) ? isolated(() -> HikariPools.urlOf(original)) : Optional.empty();
+        return isPresent(HIKARI) && isPresent(UNWRAPPER)
+                ? isolated(() -> HikariPools.urlOf(original))
+                : Optional.empty();
     }
 
     /** Runs a statement on each new MySQL or MariaDB connection, unless the pool inherited its own. Call it before first use. */

@@ -5,13 +5,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Recognizes Mockito's mocks, which have the class that they mock. Uses reflection, because only tests have Mockito. Stateless. */
-final class MockitoMocks {
+public final class MockitoMocks {
 
     private static final String MOCKITO = "org.mockito.Mockito";
 
     private MockitoMocks() {}
 
-    static boolean isMock(Object instance) {
+    public static boolean isMock(Object instance) {
         ClassLoader loader = instance.getClass().getClassLoader();
         if (!ClassUtils.isPresent(MOCKITO, loader)) {
             return false;

@@ -105,26 +105,14 @@ public record BuildTimeSettings(String values) implements BeanFactoryPostProcess
             return all;
         }
 
-        /** Another integration can replace the missing one, and reports what it cannot do. Only JTA covers JMS. */
+        /** Joined connections can replace JTA, and reject what they cannot do. Only JTA covers JMS. */
         private List<Setting> transactionSettings() {
-            String local = "distlock.txn.local.enabled";
             return List.of(
                     new Setting(
                             "service calls (distlock.txn.services or distlock.txn.http.enabled)",
                             () -> isOn("distlock.txn.http.enabled", !services().isEmpty()),
                             this::takesPart),
-                    new Setting(
-                            "joined connections (distlock.txn.services with %s, without JTA)".formatted(local),
-                            () -> !services().isEmpty() && isOn(local, true) && !isOn(XA, false),
-                            () -> takesPart()
-                                    && hasBean("javax.sql.DataSource")
-                                    && !has(TXN + "xa.DistributedTransactionXa")),
-                    property(
-                            XA,
-                            false,
-                            () -> takesPart()
-                                    && (hasBean("jakarta.jms.ConnectionFactory")
-                                            || !(isOn(local, true) || has(TXN + "joined.JoinedConnections")))),
+                    property(XA, false, () -> takesPart() && hasBean("jakarta.jms.ConnectionFactory")),
                     property("distlock.txn.caches.enabled", true, () -> false),
                     property("distlock.txn.messages.enabled", false, () -> false),
                     property("distlock.txn.http.server.tomcat-command-threads", true, () -> false));

@@ -5,6 +5,7 @@ import io.distlock.diagnostics.catalog.ConfigProblem;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,10 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
     private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
     private static final Pattern NAME = Pattern.compile("(?i)distlock[._\\[].*[a-z0-9].*");
     private static final Pattern INDEX = Pattern.compile("\\[\\d+]$");
+
+    /** Properties that no longer exist, with the nearest substitute. */
+    private static final Map<String, String> REMOVED =
+            Map.of("distlock.txn.local.enabled", "distlock.txn.xa.non-xa-data-sources");
 
     private final ConfigurableEnvironment environment;
 
@@ -126,12 +131,16 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
             return INDEX.matcher(entry.name()).replaceFirst("[*]");
         }
 
-        /** The known name from which this one differs by typing errors, or by a missing section. */
+        /** The known name from which this one differs by typing errors, or by a missing section, or which replaces it. */
         Optional<String> intended(List<KnownProperty> known) {
             // No edit distance relates the word to its abbreviation.
             String typed = String.join(".", elements())
                     .replaceFirst("^(spring|server)\\.", "")
                     .replaceFirst("^distlock\\.transactions?\\.", "distlock.txn.");
+            String substitute = REMOVED.get(typed);
+            if (substitute != null) {
+                return Optional.of(substitute).filter(namesOf(known)::contains);
+            }
             return NearestName.of(typed, namesOf(known)).or(() -> known.stream()
                     .filter(property -> property.addsSectionTo(typed))
                     .map(KnownProperty::name)

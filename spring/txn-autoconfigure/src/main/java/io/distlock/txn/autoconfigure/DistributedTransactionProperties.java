@@ -112,10 +112,9 @@ public record DistributedTransactionProperties(
     /**
      * Settings of local transactions inside of distributed ones.
      *
-     * @param enabled Whether local transactions become branches of the distributed transaction around them.
      * @param excludedManagers Names of transaction manager beans that never join distributed transactions.
      */
-    public record Local(@DefaultValue("true") boolean enabled, @DefaultValue Set<String> excludedManagers) {
+    public record Local(@DefaultValue Set<String> excludedManagers) {
 
         public Local {
             excludedManagers = Set.copyOf(excludedManagers);

@@ -30,19 +30,16 @@ record LibraryHookCheck(ListableBeanFactory beans, Environment environment) impl
     }
 
     private boolean isNeeded(LibraryHook hook) {
-        Integration integration = Integration.of(environment);
-        boolean isJoined = integration == Integration.JOINED;
-        boolean usesRoutes = isJoined || integration == Integration.LOCAL;
-        boolean usesXa = isJoined || integration == Integration.JTA;
+        boolean isJoined = Integration.of(environment) == Integration.JOINED;
         return switch (hook) {
-            case SPRING_ROUTE -> usesRoutes && hasDataSource(hook.owner);
-            case DYNAMIC_ROUTE -> usesRoutes && hasDataSource(hook.marker);
+            case SPRING_ROUTE -> isJoined && hasDataSource(hook.owner);
+            case DYNAMIC_ROUTE -> isJoined && hasDataSource(hook.marker);
             case DYNAMIC_TRANSACTION -> isJoined && hasDataSource(hook.marker);
             case FLEX_DATA_SOURCE, FLEX_TRANSACTION -> isJoined && hasDataSource(LibraryHook.FLEX_DATA_SOURCE.owner);
-            case MYSQL_SESSION -> usesXa && hasFailoverUrl("jdbc:mysql:");
-            case MARIADB_SESSION -> usesXa && hasFailoverUrl("jdbc:mariadb:");
-            case ENTITY_CACHE, COLLECTION_CACHE, NATURAL_ID_CACHE -> usesRoutes && isOn("use_second_level_cache");
-            case QUERY_CACHE, TIMESTAMPS_CACHE -> usesRoutes && isOn("use_query_cache");
+            case MYSQL_SESSION -> hasFailoverUrl("jdbc:mysql:");
+            case MARIADB_SESSION -> hasFailoverUrl("jdbc:mariadb:");
+            case ENTITY_CACHE, COLLECTION_CACHE, NATURAL_ID_CACHE -> isJoined && isOn("use_second_level_cache");
+            case QUERY_CACHE, TIMESTAMPS_CACHE -> isJoined && isOn("use_query_cache");
             case HIKARI_POOL, REDISSON_CLIENT -> false;
         };
     }

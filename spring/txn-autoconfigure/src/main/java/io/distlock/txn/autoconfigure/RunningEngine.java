@@ -71,7 +71,9 @@ public final class RunningEngine {
         this.resolver = resolver;
         this.created = created;
         this.calls = calls;
-        this.participants = List.copyOf(participants);
+        this.participants = participants.stream()
+                .filter(participant -> calls.participants().contains(participant.name()))
+                .toList();
         this.threads = threads;
         this.customizers = List.copyOf(customizers);
     }
@@ -115,7 +117,7 @@ public final class RunningEngine {
                 .findFirst();
     }
 
-    /** The participants that this process can call. */
+    /** The participants that this process can call, apart from those that never prepare. */
     public List<TransactionParticipant> participants() {
         return participants;
     }

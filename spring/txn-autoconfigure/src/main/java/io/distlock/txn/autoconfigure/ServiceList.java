@@ -42,11 +42,6 @@ public final class ServiceList {
                         || test.getPropertySources().contains(TEST_TRANSACTIONS));
     }
 
-    /** Whether the application's own pools join distributed transactions, without JTA. */
-    public static boolean joinConnections(Environment environment) {
-        return Integration.of(environment) == Integration.JOINED;
-    }
-
     /** Trims and checks the bound names. */
     static List<String> names(String property, List<String> listed) {
         List<String> names = listed.stream()

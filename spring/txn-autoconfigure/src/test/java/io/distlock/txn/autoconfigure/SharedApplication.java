@@ -11,7 +11,6 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.Problem;
 import io.distlock.spring.settings.ApplicationProblems;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.time.Duration;
 import java.util.List;
@@ -68,12 +67,6 @@ public final class SharedApplication
                         "spring.application.name=order",
                         "distlock.txn.services=order, stock",
                         "distlock.txn.http.enabled=false");
-    }
-
-    /** An application in the local mode. */
-    public static SharedApplication local() {
-        return new SharedApplication(Stream.of(
-                DistributedTransactionAutoConfiguration.class, DistributedTransactionAdviceAutoConfiguration.class));
     }
 
     public SharedApplication withProperties(String... properties) {

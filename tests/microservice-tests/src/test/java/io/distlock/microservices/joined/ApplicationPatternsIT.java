@@ -110,15 +110,17 @@ class ApplicationPatternsIT {
             service.required(() -> service.entities.merge(cart));
         });
         cases.put("child that is changed before and after a read-only method", () -> {
-            commit(() -> {
-                Position position =
-                        service.entities.find(Cart.class, 1).positions.get(0);
-                position.amount = 2;
-                readOnly();
-                position.amount = 3;
-            });
-            assertThat(one("SELECT amount FROM cart_position")).isEqualTo("2");
-            assertThat(output).contains(JoinedProblem.DETACHED_ENTITY.tag(), "Position after");
+            String before = one("SELECT amount FROM cart_position");
+            assertThatThrownBy(() -> commit(() -> {
+                        Position position =
+                                service.entities.find(Cart.class, 1).positions.get(0);
+                        position.amount = 2;
+                        readOnly();
+                        position.amount = 3;
+                    }))
+                    .hasStackTraceContaining(JoinedProblem.DETACHED_ENTITY.tag())
+                    .hasStackTraceContaining("Position after");
+            assertThat(one("SELECT amount FROM cart_position")).isEqualTo(before);
         });
         changesCart("entity that is loaded again after a read-only method", cart -> {
             readOnly();

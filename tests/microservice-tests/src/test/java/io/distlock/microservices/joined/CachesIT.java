@@ -51,7 +51,7 @@ class CachesIT {
         JOINED_CALL("order", "stock"),
         JTA_INITIATOR("order", "order"),
         JTA_CALL("stock", "order"),
-        LOCAL_INITIATOR("account", "account");
+        UNLISTED_INITIATOR("account", "account");
 
         final String initiator;
         final String worker;
@@ -117,7 +117,7 @@ class CachesIT {
         use(where);
 
         rollBack(() -> {
-            write(() -> take(form));
+            take(form);
             assertThat(read(form)).isEqualTo(99);
             assertThat(elsewhere(() -> read(form))).isEqualTo(100);
             assertThat(read(form)).isEqualTo(99);
@@ -132,7 +132,7 @@ class CachesIT {
         use(where);
 
         rollBack(() -> {
-            write(() -> stock.takeWithoutEviction(id));
+            stock.takeWithoutEviction(id);
             assertThat(read(form)).isEqualTo(99);
         });
 
@@ -210,7 +210,7 @@ class CachesIT {
         use(where);
 
         rollBack(() -> {
-            write(() -> take(Form.PROGRAMMATIC));
+            take(Form.PROGRAMMATIC);
             assertThat(cache("plain", "own").get(id)).isNull();
             cache("plain", "own").put(id, stock.free(id));
         });
@@ -287,15 +287,6 @@ class CachesIT {
                 cache("plain", "own").evict(id);
             }
             case MYBATIS -> service.getBean(CachingService.Items.class).take(id);
-        }
-    }
-
-    /** Uses a local transaction only in the mode that needs one. */
-    private void write(Runnable work) {
-        if (place == Place.LOCAL_INITIATOR) {
-            stock.locally(work);
-        } else {
-            work.run();
         }
     }
 

@@ -45,11 +45,20 @@ class RefreshedPoolIT {
     private final Cluster cluster = new Cluster();
 
     @Test
-    void scopedPoolIsReportedAtStartupAndInBothRoles(CapturedOutput output) {
-        try (ConfigurableApplicationContext stock = start("stock", ScopedPool.class);
-                ConfigurableApplicationContext order = start("order", ScopedPool.class)) {
+    void scopedPoolFailsStartup() {
+        assertThatException()
+                .isThrownBy(() -> start("stock", ScopedPool.class))
+                .withStackTraceContaining(JoinedProblem.UNPROCESSED_BEAN.tag())
+                .withStackTraceContaining(REMEDY);
+    }
+
+    @Test
+    void acceptedScopedPoolIsReportedAtStartupAndInBothRoles(CapturedOutput output) {
+        String accepted = JoinedProblem.UNPROCESSED_BEAN.id();
+        try (ConfigurableApplicationContext stock = start("stock", ScopedPool.class, accepted);
+                ConfigurableApplicationContext order = start("order", ScopedPool.class, accepted)) {
             assertThat(output.getAll().lines())
-                    .filteredOn(line -> line.contains(JoinedProblem.UNPROCESSED_BEAN.tag()))
+                    .filteredOn(line -> line.contains("WARN") && line.contains(JoinedProblem.UNPROCESSED_BEAN.tag()))
                     .hasSize(2)
                     .allMatch(line -> line.contains(REMEDY));
 
@@ -97,9 +106,17 @@ class RefreshedPoolIT {
     }
 
     private ConfigurableApplicationContext start(String service, Class<?> application) {
+        return start(service, application, "");
+    }
+
+    private ConfigurableApplicationContext start(String service, Class<?> application, String accepted) {
         // JDBC locks would reject a scoped pool.
         return cluster.start(
-                withSales(service), application, ServiceMode.JOINED.configuration(), "distlock.enabled=false");
+                withSales(service),
+                application,
+                ServiceMode.JOINED.configuration(),
+                "distlock.enabled=false",
+                "distlock.diagnostics.warn=" + accepted);
     }
 
     private String withSales(String service) {

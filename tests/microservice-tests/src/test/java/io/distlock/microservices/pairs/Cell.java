@@ -28,7 +28,7 @@ record Cell(Mode mode, Outer outer, Inner inner, Effect effect, Optional<String>
     enum Mode {
         JOINED_CONNECTIONS,
         JTA,
-        LOCAL_TRANSACTIONS
+        NO_LIST_OF_SERVICES
     }
 
     enum Outer {

@@ -40,7 +40,7 @@ class FeaturePairsIT {
     private static Cluster cluster;
     private static FeatureService joined;
     private static FeatureService jta;
-    private static FeatureService local;
+    private static FeatureService unlisted;
 
     private final String id = UUID.randomUUID().toString();
 
@@ -49,7 +49,7 @@ class FeaturePairsIT {
         cluster = new Cluster();
         joined = new FeatureService(cluster, "order", Mode.JOINED_CONNECTIONS);
         jta = new FeatureService(cluster, "stock", Mode.JTA);
-        local = new FeatureService(cluster, "account", Mode.LOCAL_TRANSACTIONS);
+        unlisted = new FeatureService(cluster, "account", Mode.NO_LIST_OF_SERVICES);
     }
 
     @AfterAll
@@ -59,7 +59,7 @@ class FeaturePairsIT {
 
     @BeforeEach
     void forgetProblems() {
-        Stream.of(joined, jta, local).forEach(service -> service.problems().clear());
+        Stream.of(joined, jta, unlisted).forEach(service -> service.problems().clear());
     }
 
     static Stream<Arguments> cells() throws IOException {
@@ -97,7 +97,7 @@ class FeaturePairsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"JOINED_CONNECTIONS, 10", "JTA, 20", "LOCAL_TRANSACTIONS, 30"})
+    @CsvSource({"JOINED_CONNECTIONS, 10", "JTA, 20", "NO_LIST_OF_SERVICES, 30"})
     void stepWithIndependentCallsIsConfirmedOrCancelledOnce(Mode mode, int amount) {
         FeatureService service = service(mode);
         Funds funds = service.bean(Funds.class);
@@ -105,7 +105,7 @@ class FeaturePairsIT {
         service.methods().initiate(() -> funds.freeze(amount, null));
         rollBack(service, () -> funds.freeze(amount, null));
 
-        assertThat(Stream.of("freeze", "take", "thaw").map(action -> local.rows(action + amount)))
+        assertThat(Stream.of("freeze", "take", "thaw").map(action -> unlisted.rows(action + amount)))
                 .containsExactly(2, 1, 1);
         assertThat(service.problems()).isEmpty();
     }
@@ -237,7 +237,7 @@ class FeaturePairsIT {
         return switch (mode) {
             case JOINED_CONNECTIONS -> joined;
             case JTA -> jta;
-            case LOCAL_TRANSACTIONS -> local;
+            case NO_LIST_OF_SERVICES -> unlisted;
         };
     }
 

@@ -146,7 +146,7 @@ final class PairRun {
     /** Only a call that prepares SQL keeps its locks after the vote. */
     private void handle() {
         runInner();
-        if (cell.inner() == Inner.LOCK && cell.mode() != Cell.Mode.LOCAL_TRANSACTIONS) {
+        if (cell.inner() == Inner.LOCK && cell.mode() != Cell.Mode.NO_LIST_OF_SERVICES) {
             service.insert(id);
         }
     }

@@ -59,6 +59,11 @@ public final class JoinedWork {
         /** The log, if the branch of this pool can record the decision instead of being prepared. */
         Optional<JdbcDecisionLog> logIn(JoinedPool pool);
 
+        /** Whether another service decides the outcome, so that every branch with writes has to be prepared. */
+        default boolean isIncomingCall() {
+            return false;
+        }
+
         /** Enlists the branch that records the decision. */
         void enlist(LocalBranch branch);
 
@@ -233,7 +238,7 @@ public final class JoinedWork {
 
     /** Counts the transaction's branches that may still commit, apart from those of these pools. */
     public int otherBranches() {
-        int own = sum(branch -> branch.isXa() ? 1 : 0);
+        int own = sum(branch -> branch.isXa() && !branch.isWithdrawn() ? 1 : 0);
         return transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() - own : 0;
     }
 
@@ -262,6 +267,34 @@ public final class JoinedWork {
                 branches.values().forEach(observer::beforeRollback);
             }
         }
+    }
+
+    /**
+     * Ends the branches that have only read, if the only one with work cannot be prepared. It then commits in one phase. Called directly
+     * before the votes.
+     */
+    public void leaveSoleWriter() {
+        if (!(transaction instanceof AdoptingTransaction adopting)
+                || context.isIncomingCall()
+                || !hasSoleUnpreparedWriter()) {
+            return;
+        }
+        branches.values().forEach(branch -> branch.verifyAtEnd(true)); // includes the branch of the log's database
+        if (hasSoleUnpreparedWriter() && transaction.rollbackCause().isEmpty()) {
+            branches.values().stream()
+                    .filter(branch -> !branch.hasWork())
+                    .forEach(branch -> branch.endUnchanged(adopting));
+        }
+    }
+
+    private boolean hasSoleUnpreparedWriter() {
+        return branches.size() > 1
+                && sum(branch -> branch.hasWork() ? 1 : 0) == 1
+                && branches.values().stream()
+                        .anyMatch(branch -> branch.hasWork()
+                                && branch.isXa()
+                                && !branch.pool().participant().canPrepare())
+                && otherBranches() == 0;
     }
 
     public Transaction transaction() {

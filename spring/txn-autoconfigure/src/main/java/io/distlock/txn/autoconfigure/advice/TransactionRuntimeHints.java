@@ -9,23 +9,16 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
-import org.springframework.util.ClassUtils;
 
 /**
- * Keeps the attributes of the annotation, which are read by name, the forms of decisions, the scripts of tables, and the proxies of the
- * usual local transaction managers and of JDBC objects.
+ * Keeps the attributes of the annotation, which are read by name, the forms of decisions, the scripts of tables, and the proxies of JDBC
+ * objects.
  */
 final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
-
-    private static final List<String> LOCAL_MANAGERS = List.of(
-            "org.springframework.jdbc.datasource.DataSourceTransactionManager",
-            "org.springframework.jdbc.support.JdbcTransactionManager",
-            "org.springframework.orm.jpa.JpaTransactionManager");
 
     /** What decisions are read from and written as; the mapper finds their parts by name. */
     private static final List<String> RECORDS = List.of(
@@ -65,14 +58,5 @@ final class TransactionRuntimeHints implements RuntimeHintsRegistrar {
                         MemberCategory.ACCESS_DECLARED_FIELDS,
                         MemberCategory.INVOKE_DECLARED_METHODS);
         JDBC_OBJECTS.forEach(hints.proxies()::registerJdkProxy);
-        for (String name : LOCAL_MANAGERS) {
-            if (ClassUtils.isPresent(name, classLoader)) {
-                Class<?> manager = ClassUtils.resolveClassName(name, classLoader);
-                hints.reflection().registerType(manager, MemberCategory.INVOKE_PUBLIC_METHODS);
-                hints.proxies()
-                        .registerJdkProxy(AopProxyUtils.completeJdkProxyInterfaces(
-                                ClassUtils.getAllInterfacesForClass(manager, classLoader)));
-            }
-        }
     }
 }

@@ -71,7 +71,7 @@ public final class ForcedCommitVerifier implements TransactionEngineCustomizer, 
 
     @Override
     public void started(RunningEngine engine) {
-        engine.foreignLogs().ifPresent(logs -> {
+        engine.foreignLogs().filter(any -> resources.canPrepare()).ifPresent(logs -> {
             var participants = resources.participants();
             var unused = thread.scheduleWithFixedDelay(
                     () -> participants.forEach(participant -> verifyAll(participant, logs, engine)),

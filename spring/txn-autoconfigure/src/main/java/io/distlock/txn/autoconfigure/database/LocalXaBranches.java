@@ -29,6 +29,7 @@ public final class LocalXaBranches implements XaBranches {
     private final SingletonSupplier<Collection<XaParticipant>> participants;
     private final Supplier<Optional<Database>> preferred;
     private final SchemaInitialization initialization;
+    private final boolean canPrepare;
     private final Map<XaParticipant, OutcomeMarkers> markers = new ConcurrentHashMap<>();
 
     /** For calls that have no route at their vote, or no table in their database. Any XA database can hold their markers. */
@@ -38,8 +39,14 @@ public final class LocalXaBranches implements XaBranches {
     public LocalXaBranches(
             XaResources resources, Supplier<Optional<Database>> preferred, SchemaInitialization initialization) {
         this.participants = SingletonSupplier.of(resources::participants);
+        this.canPrepare = resources.canPrepare();
         this.preferred = preferred;
         this.initialization = initialization;
+    }
+
+    @Override
+    public boolean canPrepare() {
+        return canPrepare;
     }
 
     @Override

@@ -16,15 +16,10 @@ public final class ManagerDataSource {
 
     /** Returns the data source of a manager, or of the manager behind a proxy. */
     public static Optional<DataSource> of(PlatformTransactionManager manager) {
-        return exposedBy(
+        BeanWrapperImpl properties = new BeanWrapperImpl(
                 AopProxyUtils.getSingletonTarget(manager) instanceof PlatformTransactionManager target
                         ? target
                         : manager);
-    }
-
-    /** Returns the data source that this very object exposes. */
-    public static Optional<DataSource> exposedBy(PlatformTransactionManager manager) {
-        BeanWrapperImpl properties = new BeanWrapperImpl(manager);
         try {
             return properties.isReadableProperty(PROPERTY)
                             && properties.getPropertyValue(PROPERTY) instanceof DataSource found

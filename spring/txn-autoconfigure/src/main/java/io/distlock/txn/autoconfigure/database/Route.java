@@ -1,9 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
-import io.distlock.jdbc.DatabaseLocation;
 import io.distlock.spring.LibraryHook;
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -13,8 +11,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.util.ReflectionUtils;
 
 /** The target that a routing {@code DataSource} selected when a local transaction began. Confined to one thread. */
@@ -66,29 +62,6 @@ public final class Route {
             selected = select(dataSource);
         }
         return Optional.ofNullable(first);
-    }
-
-    /**
-     * Whether the transaction's connection can replace one of another target. Besides the location, this requires the same user and URL,
-     * because routes can differ only in their privileges or session settings. Borrows a connection of the other target.
-     */
-    public boolean hasSameDatabase(DataSource other) {
-        Connection bound = DataSourceUtils.getConnection(dataSource);
-        try {
-            DatabaseLocation location = DatabaseLocation.of(bound);
-            String user = bound.getMetaData().getUserName();
-            String url = bound.getMetaData().getURL();
-            try (Connection connection = other.getConnection()) {
-                return DatabaseLocation.of(connection).equals(location)
-                        && Objects.equals(connection.getMetaData().getUserName(), user)
-                        && Objects.equals(connection.getMetaData().getURL(), url);
-            }
-        } catch (SQLException e) {
-            throw new CannotCreateTransactionException(
-                    "Cannot identify the database that the routing DataSource selected: " + e.getMessage(), e);
-        } finally {
-            DataSourceUtils.releaseConnection(bound, dataSource);
-        }
     }
 
     /** Whether the router can no longer select any target for this thread. */

@@ -8,9 +8,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
+import org.springframework.util.ClassUtils;
 
 /** Creates distlock's tables at startup, where the application wants that. Stateless. */
 public final class TableSetup {
+
+    private static final String EMBEDDED = "org.springframework.boot.jdbc.EmbeddedDatabaseConnection";
 
     private TableSetup() {}
 
@@ -18,6 +21,7 @@ public final class TableSetup {
     public static boolean isWanted(SchemaInitialization initialization, DataSource dataSource) {
         return initialization == SchemaInitialization.ALWAYS
                 || (initialization == SchemaInitialization.EMBEDDED
+                        && ClassUtils.isPresent(EMBEDDED, TableSetup.class.getClassLoader())
                         && EmbeddedDatabaseConnection.isEmbedded(dataSource));
     }
 

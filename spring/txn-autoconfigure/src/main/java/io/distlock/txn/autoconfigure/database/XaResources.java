@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.database;
 
 import io.distlock.concurrent.DaemonThreads;
+import io.distlock.txn.autoconfigure.Integration;
 import io.distlock.txn.autoconfigure.ParticipantSource;
 import io.distlock.txn.autoconfigure.StartupRecovery;
 import io.distlock.txn.xa.ReplicaRule;
@@ -29,7 +30,7 @@ public final class XaResources implements ParticipantSource {
     private static final int NAME_LENGTH_MAX = 64;
 
     private final String prefix;
-    private final int sessions;
+    private final XaOptions options;
     private final Supplier<? extends Collection<?>> resourceBeans;
     private final @Nullable StartupRecovery startup;
     private final Map<String, XaResourceBean> resources = new ConcurrentHashMap<>();
@@ -40,16 +41,16 @@ public final class XaResources implements ParticipantSource {
 
     /**
      * @param prefix of names, may be empty
-     * @param sessions of each resource, for recovery
+     * @param options of each resource
      * @param resourceBeans all beans that may be resources, which register here as they are made
      */
     XaResources(
             String prefix,
-            int sessions,
+            XaOptions options,
             Supplier<? extends Collection<?>> resourceBeans,
             @Nullable StartupRecovery startup) {
         this.prefix = prefix;
-        this.sessions = sessions;
+        this.options = options;
         this.resourceBeans = resourceBeans;
         this.startup = startup;
         housekeeper.setRemoveOnCancelPolicy(true);
@@ -63,20 +64,24 @@ public final class XaResources implements ParticipantSource {
         String prefix = properties.resourcePrefix();
         return new XaResources(
                 prefix == null ? environment.getProperty("spring.application.name", "") : prefix,
-                properties.sessions(),
+                XaOptions.defaults()
+                        .withSessionsMax(properties.sessions())
+                        .withCanPrepare(Integration.canPrepare(environment)),
                 new ResourceBeans(beans)::all,
                 beans.getBeansOfType(StartupRecovery.class, false, false).values().stream()
                         .findFirst()
                         .orElse(null));
     }
 
+    /** Whether the resources may prepare branches. If not, nothing lists their branches or checks their servers. */
+    public boolean canPrepare() {
+        return options.canPrepare();
+    }
+
     /** Names a resource after its bean, so that another process finds its branches. */
     public XaParticipant register(String bean, XaSource source, boolean releasedAtPrepare) {
         XaParticipant participant = new XaParticipant(
-                name(bean),
-                source,
-                XaOptions.defaults().withReleasedAtPrepare(releasedAtPrepare).withSessionsMax(sessions),
-                System::nanoTime);
+                name(bean), source, options.withReleasedAtPrepare(releasedAtPrepare), System::nanoTime);
         resources.put(bean, new XaResourceBean(bean, participant, source));
         return participant;
     }
@@ -93,14 +98,14 @@ public final class XaResources implements ParticipantSource {
 
     /** Has the branches of a pool recovered before startup code can wait for them. */
     public void recoverAtStartup(StartupRecovery.Pool pool) {
-        if (startup != null) {
+        if (startup != null && canPrepare()) {
             startup.add(pool);
         }
     }
 
     /** Reports that a pool is about to return a connection to the application. During startup, it may wait for recovery. */
     public void connected(XaParticipant participant) {
-        if (startup != null) {
+        if (startup != null && canPrepare()) {
             startup.connected(participant, () -> {
                 for (XaResourceBean resource : resources.values()) {
                     if (resource.participant().equals(participant)) {

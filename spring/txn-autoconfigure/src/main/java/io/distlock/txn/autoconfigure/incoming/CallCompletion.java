@@ -84,14 +84,15 @@ final class CallCompletion implements EarlierCalls {
             return;
         }
         try {
-            marker = xa.isPresent() ? xa.get().mark(call.branch()).orElse(null) : null;
+            boolean canMark = xa.filter(XaBranches::canPrepare).isPresent();
+            marker = canMark ? xa.get().mark(call.branch()).orElse(null) : null;
             if (marker == null && !(callback.get() instanceof CacheCallback)) {
                 call.problems()
                         .application()
                         .report(
                                 CallProblem.UNRECORDED_OUTCOME,
                                 callback.get().getClass().getName(),
-                                xa.isPresent()
+                                canMark
                                         ? "Create table distlock_txn_branch in the primary XA database from io/distlock/txn/branch-<platform>.sql, or set distlock.initialize-schema=always."
                                         : "Call a @TccParticipant in the same request, or set distlock.txn.services (or distlock.txn.xa.enabled=true for JTA).");
             }

@@ -5,8 +5,11 @@ import io.distlock.txn.xa.OutcomeMarkers;
 import java.util.List;
 import java.util.Optional;
 
-/** What an incoming call needs to know about the XA resources of this service. Thread-safe; all methods except {@link #isXa} block. */
+/** What an incoming call needs to know about the XA resources of this service. Thread-safe; {@link #siblingsOf} and {@link #mark} block. */
 public interface XaBranches {
+
+    /** Whether they may prepare branches. If not, a call can only read from them. */
+    boolean canPrepare();
 
     boolean isXa(String participant);
 

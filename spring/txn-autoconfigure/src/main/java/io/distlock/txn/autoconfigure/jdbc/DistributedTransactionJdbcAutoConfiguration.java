@@ -59,10 +59,4 @@ public final class DistributedTransactionJdbcAutoConfiguration {
                         environment, "distlock.txn.log.jdbc.initialize-schema", properties.initializeSchema()),
                 dataSource -> limits.ifAvailable(pools -> pools.leaveRoomForLog(dataSource)));
     }
-
-    @Bean
-    @ConditionalOnMissingBean
-    JdbcDecisionCarrier jdbcDecisionCarrier(LogDataSources dataSources) {
-        return new JdbcDecisionCarrier(dataSources::forLog);
-    }
 }

@@ -1,7 +1,7 @@
 /**
  * Lets the application's own connection pools and transaction managers join distributed transactions, without JTA.
  *
- * <p>API: {@link JoinedConnectionsAutoConfiguration}; the rest may change.
+ * <p>No API; everything here may change.
  */
 @NullMarked
 package io.distlock.txn.autoconfigure.joined;

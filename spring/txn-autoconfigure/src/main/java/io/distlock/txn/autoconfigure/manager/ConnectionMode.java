@@ -1,10 +1,13 @@
 package io.distlock.txn.autoconfigure.manager;
 
 /**
- * How the application's connections take part in distributed transactions: through local transactions, JTA or joined connections. An
- * application has one mode, which is chosen at startup. Thread-safe.
+ * How the application's connections take part in distributed transactions: through JTA or joined connections. An application has one mode,
+ * which is chosen at startup. Thread-safe.
  */
 public interface ConnectionMode {
+
+    /** For an application without JDBC, and for JTA, which attaches its work when a resource asks for the transaction. */
+    ConnectionMode NONE = (transaction, suspendsLocal) -> {};
 
     /**
      * Called when a transaction begins, to {@linkplain ThreadTransaction#attach attach} the mode's {@link ConnectionWork}.

@@ -100,10 +100,10 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         }
     }
 
-    /** Passes the exception of the method that began a transaction to its resources before it ends, and adds the reason of a rejection. */
+    /** Records the exception of the method that began a transaction before it ends, and adds the reason of a rejection. */
     public void failed(TransactionStatus status, Throwable failure) {
         if (status instanceof DefaultTransactionStatus own && own.isNewTransaction() && !own.isCompleted()) {
-            transaction(own).current().joined().forEach(resource -> resource.failed(failure));
+
             Rejections.attach(transaction(own).current().transaction(), failure);
             TransactionDetails.of(transaction(own).current().transaction()).setException(failure);
         }
@@ -193,8 +193,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     private String remedyInsideLocal(boolean isIntended) {
         if (TestTransactions.isActive()) {
-            return "If the application sets distlock.txn.services, set it in the test too. Otherwise, replace"
-                    + " the test's @Transactional with @AutoConfigureTestTransactions.";
+            return "Replace the test's @Transactional with @AutoConfigureTestTransactions.";
         }
         String separate = mode.canNestInLocalTransaction()
                 ? "use @DistributedTransaction(propagation = REQUIRES_NEW)"
@@ -249,7 +248,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         if (status.hasTransaction() && status.isNewSynchronization()) {
             ConnectionWork.current().beforeCommit();
         }
-        ConnectionWork.current().inspectSynchronizations();
+
         CalledMethods.current().ifPresent(methods -> methods.commit(status));
         if (status.isNewTransaction()
                 && status.isNewSynchronization()
@@ -280,7 +279,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
 
     @Override
     protected void doSetRollbackOnly(DefaultTransactionStatus status) {
-        ConnectionWork.current().inspectSynchronizations();
+
         CalledMethods.current().ifPresent(methods -> methods.rollback(status));
         ThreadTransaction current = transaction(status).current();
         if (current.transaction().rollbackCause().isEmpty()) {
@@ -352,13 +351,6 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
         @Override
         public boolean isRollbackOnly() {
             return current != null && current.transaction().rollbackCause().isPresent();
-        }
-
-        @Override
-        public void flush() {
-            if (current != null) {
-                current.joined().forEach(JoinedResource::flush);
-            }
         }
     }
 }

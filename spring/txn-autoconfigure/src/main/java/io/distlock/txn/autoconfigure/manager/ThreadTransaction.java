@@ -28,8 +28,7 @@ public final class ThreadTransaction {
     private final Transaction transaction;
     private final boolean isCoordinated;
     private final Map<Object, JoinedResource> joined = new LinkedHashMap<>();
-    private final List<Object> boundBefore =
-            List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
+
     private @Nullable Scope scope;
     private int messageBranches;
     private int sentMessages;
@@ -101,11 +100,6 @@ public final class ThreadTransaction {
         return isPlainJta;
     }
 
-    /** Whether the thread already had this connection or session holder when the transaction began. */
-    public boolean wasBoundBefore(Object holder) {
-        return boundBefore.contains(holder);
-    }
-
     /** Whether the thread's current work commits later than it would without a distributed transaction. */
     public boolean defersCommits() {
         return !isPlainJta && !ending && !RunningStep.isActive() && !isBypassed();
@@ -164,11 +158,6 @@ public final class ThreadTransaction {
                 + (transaction instanceof AdoptingTransaction adopting ? work().otherBranches(adopting) : 0);
     }
 
-    /** Counts the open and prepared branches other than those of messages. */
-    public int branchesWithWork() {
-        return transaction instanceof AdoptingTransaction adopting ? adopting.pendingBranches() - messageBranches : 0;
-    }
-
     /** Returns the work that the connection mode has attached. */
     public ConnectionWork work() {
         return (ConnectionWork) joined.getOrDefault(ConnectionWork.class, ConnectionWork.NONE);
@@ -223,9 +212,7 @@ public final class ThreadTransaction {
 
     /** Ends the transaction with what has joined, and nothing else. */
     public Outcome end(boolean commit) {
-        if (commit && transaction.rollbackCause().isEmpty()) {
-            joined().forEach(JoinedResource::flush);
-        }
+
         if (commit) {
             joined().forEach(JoinedResource::beforeCompletion);
         }

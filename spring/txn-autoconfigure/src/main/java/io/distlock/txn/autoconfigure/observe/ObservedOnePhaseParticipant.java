@@ -15,4 +15,9 @@ final class ObservedOnePhaseParticipant extends ObservedParticipant<OnePhasePart
     public boolean commitOnePhase(BranchId branch) throws Exception {
         return observations.observe(branch, "commit", () -> delegate.commitOnePhase(branch));
     }
+
+    @Override
+    public boolean canPrepare() {
+        return delegate.canPrepare();
+    }
 }

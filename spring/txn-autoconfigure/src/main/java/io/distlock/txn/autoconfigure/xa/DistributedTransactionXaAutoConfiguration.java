@@ -14,7 +14,6 @@ import io.distlock.txn.autoconfigure.database.ResourceBeans;
 import io.distlock.txn.autoconfigure.database.XaProperties;
 import io.distlock.txn.autoconfigure.database.XaResources;
 import io.distlock.txn.autoconfigure.database.XaServerChecks;
-import io.distlock.txn.autoconfigure.manager.ConnectionMode;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
 import io.distlock.txn.autoconfigure.synchronization.SpringInternals;
 import io.distlock.txn.xa.EnlistingDataSource;
@@ -25,6 +24,7 @@ import jakarta.transaction.TransactionManager;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -32,6 +32,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
@@ -54,10 +55,10 @@ import org.springframework.util.function.SingletonSupplier;
 @EnableConfigurationProperties(XaProperties.class)
 public final class DistributedTransactionXaAutoConfiguration {
 
-    /** Attaches nothing at first: {@link SpringTransactionContext} does that when a resource asks JTA for the transaction. */
     @Bean
-    ConnectionMode jtaConnectionMode() {
-        return (transaction, suspendsLocal) -> {};
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static LocalManagers xaLocalManagers() {
+        return new LocalManagers();
     }
 
     @Bean

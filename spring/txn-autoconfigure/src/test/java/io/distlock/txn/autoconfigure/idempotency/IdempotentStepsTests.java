@@ -3,7 +3,6 @@ package io.distlock.txn.autoconfigure.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
@@ -12,19 +11,16 @@ import io.distlock.txn.tcc.TccParticipant;
 import io.distlock.txn.tcc.Try;
 import java.io.IOException;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The TCC steps of an idempotent method must not commit without its record, also without joined connections or JTA. */
+/** The TCC steps of an idempotent method must not commit without its record, also without a list of services or JTA. */
 @Tag("slow")
 class IdempotentStepsTests {
 
@@ -50,16 +46,15 @@ class IdempotentStepsTests {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void rollbackToASavepointWarnsThatTheStepRemains(CapturedOutput output) {
+    void rollbackToASavepointAfterAStepRollsEverythingBack() {
         runner.run(context -> {
             Orders orders = context.getBean(Orders.class);
 
-            orders.inTransaction(() ->
-                    assertThat(catchThrowable(() -> orders.failNested("a"))).hasMessage("declined"));
+            Throwable failure = catchThrowable(() -> orders.inTransaction(() ->
+                    assertThat(catchThrowable(() -> orders.failNested("a"))).hasMessage("declined")));
 
-            assertThat(output)
-                    .containsPattern("WARN.*failNested.*" + Pattern.quote(LocalProblem.NESTED_ROLLBACK.tag()));
+            assertThat(failure).isInstanceOf(UnexpectedRollbackException.class);
+            assertNothingCommitted();
         });
     }
 

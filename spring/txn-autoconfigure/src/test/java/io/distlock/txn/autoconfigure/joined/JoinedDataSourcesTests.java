@@ -7,6 +7,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
@@ -39,6 +40,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Arrangements of pools, routers and wrappers either join, or say that they do not. */
@@ -139,12 +141,42 @@ class JoinedDataSourcesTests {
     }
 
     @Test
-    void beanThatWasNotPostProcessedIsReported(CapturedOutput output) {
-        service.withInitializer(context -> context.getBeanFactory().registerSingleton("early", west))
-                .withBean("dataSource", DataSource.class, () -> east)
-                .run(context -> assertThat(output)
-                        .containsOnlyOnce(JoinedProblem.UNPROCESSED_BEAN.tag())
-                        .contains("DataSource 'early'"));
+    void beanThatWasNotPostProcessedFailsStartup() {
+        withEarlyBean(west).run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll(JoinedProblem.UNPROCESSED_BEAN.tag(), "DataSource 'early'"));
+    }
+
+    @Test
+    void beanThatWasNotPostProcessedRejectsEachTransactionWithoutAListOfServices() {
+        withEarlyBean(west).withPropertyValues("distlock.txn.services=").run(context -> {
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> commit(context, () -> insert(west, "a")))
+                        .hasMessageContaining(JoinedProblem.UNPROCESSED_BEAN.tag());
+            }
+
+            assertThat(notes(west)).isEmpty();
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+            assertThat(TransactionSynchronizationManager.isSynchronizationActive())
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void beanThatWasNotPostProcessedPassesIfItIsExemptOrAMock() {
+        for (ApplicationContextRunner application : List.of(
+                withEarlyBean(west).withPropertyValues("distlock.txn.xa.non-xa-data-sources=early"),
+                withEarlyBean(mock(DataSource.class)))) {
+            application.run(
+                    context -> commit(context, () -> insert(context.getBean("dataSource", DataSource.class), "a")));
+        }
+
+        assertThat(notes(east)).hasSize(2);
+    }
+
+    private ApplicationContextRunner withEarlyBean(DataSource early) {
+        return service.withInitializer(context -> context.getBeanFactory().registerSingleton("early", early))
+                .withBean("dataSource", DataSource.class, () -> east);
     }
 
     @Test

@@ -155,6 +155,17 @@ class JoinedManagersTests {
     }
 
     @Test
+    void finalTemplateMethodFailsOnlyDistributedTransactionsWithoutAListOfServices() {
+        service.withPropertyValues("distlock.txn.services=")
+                .withBean("closed", FinalCommit.class, () -> new FinalCommit(database()))
+                .run(context -> {
+                    template(context, "closed").executeWithoutResult(status -> {});
+
+                    assertThatThrownBy(() -> commit(context, () -> {})).hasMessageContaining("doCommit is final");
+                });
+    }
+
+    @Test
     void overloadOfATemplateMethodIsLeftAlone() {
         service.withBean("overloading", Overloading.class, () -> new Overloading(database()))
                 .run(context -> commit(context, () -> assertThat(

@@ -54,19 +54,6 @@ class MethodContextsTests {
     }
 
     @Test
-    void changeAfterAWritingTransactionIsReported(CapturedOutput output) {
-        inTransaction((entities, local) -> {
-            Account account = query(entities);
-            account.balance = 70;
-            local.executeWithoutResult(status -> {});
-            account.state = "paid";
-        });
-
-        assertThat(accounts(east)).containsExactly("open 70");
-        assertThat(output).contains(JoinedProblem.DETACHED_ENTITY.tag());
-    }
-
-    @Test
     void savedChangesAreNotReportedAndLaterQueriesAreCurrent(CapturedOutput output) {
         inTransaction((entities, local) -> {
             Account account = query(entities);

@@ -1,6 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.devservers.DatabaseServer;
@@ -56,23 +57,23 @@ class WrapperCheckIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void wrapperIsNamedBeforeTheLogIsCreated(boolean pooled, CapturedOutput output) {
+    void wrapperIsNamedBeforeTheLogIsCreated(boolean pooled) {
         DataSource wrapper = new Wrapped(Kind.PARSING);
 
         runner(pooled ? pool(wrapper) : wrapper)
                 .withPropertyValues("distlock.txn.log.type=jdbc")
-                .run(context -> assertNamedBeforeDdl(context, output));
+                .run(context -> assertNamedBeforeDdl(context));
     }
 
     @Test
-    void wrapperIsNamedBeforeTheBranchTableIsCreated(CapturedOutput output) {
+    void wrapperIsNamedBeforeTheBranchTableIsCreated() {
         runner(new Wrapped(Kind.PARSING))
                 .withUserConfiguration(Manager.class, Stock.class)
-                .run(context -> assertNamedBeforeDdl(context, output));
+                .run(context -> assertNamedBeforeDdl(context));
     }
 
     @Test
-    void secondCopyOfTheDriverIsNamed(CapturedOutput output) throws Exception {
+    void secondCopyOfTheDriverIsNamed() throws Exception {
         URL[] jar = {org.h2.Driver.class.getProtectionDomain().getCodeSource().getLocation()};
         try (URLClassLoader container = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
             Driver copy = (Driver)
@@ -90,9 +91,9 @@ class WrapperCheckIT {
                 }
             };
 
-            runner(pool).run(context -> assertThat(output)
-                    .contains("second copy of the H2 driver")
-                    .doesNotContain("unsupported wrapper"));
+            runner(pool).run(context -> assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("second copy of the H2 driver", JoinedProblem.UNSUPPORTED_WRAPPER.tag()));
         }
     }
 
@@ -119,13 +120,27 @@ class WrapperCheckIT {
     }
 
     @Test
-    void wrapperOfOneSessionIsRejectedOnlyOnPostgres(CapturedOutput output) {
-        runner(new Wrapped(Kind.OPAQUE)).run(context -> {
-            assertThat(context.getStartupFailure() != null).isEqualTo(DatabaseServer.isPostgres());
-            assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
-            assertThat(output.getAll().contains(JoinedProblem.UNSUPPORTED_WRAPPER.tag()))
-                    .isEqualTo(!DatabaseServer.isPostgres());
-        });
+    void wrapperIsRejectedAtTheFirstDistributedTransactionWithoutAListOfServices() {
+        runner(new Wrapped(Kind.OPAQUE))
+                .withPropertyValues("distlock.txn.services=")
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+
+                    assertThatThrownBy(() -> JoinedApplication.commit(context, () -> {}))
+                            .hasStackTraceContaining(NAMED);
+                });
+    }
+
+    @Test
+    void wrapperOfOneSessionCanBeAcceptedExceptOnPostgres(CapturedOutput output) {
+        runner(new Wrapped(Kind.OPAQUE))
+                .withPropertyValues("distlock.diagnostics.warn=joined.unsupported-wrapper")
+                .run(context -> {
+                    assertThat(context.getStartupFailure() != null).isEqualTo(DatabaseServer.isPostgres());
+                    assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
+                    assertThat(output.getAll().contains(JoinedProblem.UNSUPPORTED_WRAPPER.tag()))
+                            .isEqualTo(!DatabaseServer.isPostgres());
+                });
     }
 
     @Test
@@ -137,7 +152,7 @@ class WrapperCheckIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"xa.non-xa-data-sources=shards", "local.enabled=false", "xa.startup-checks=false"})
+    @ValueSource(strings = {"xa.non-xa-data-sources=shards", "xa.startup-checks=false"})
     void wrapperThatIsExemptIsAccepted(String property, CapturedOutput output) {
         runner(new Wrapped(Kind.OPAQUE))
                 .withPropertyValues("distlock.txn." + property)
@@ -146,11 +161,8 @@ class WrapperCheckIT {
         assertThat(output).doesNotContain(NAMED);
     }
 
-    private static void assertNamedBeforeDdl(AssertableApplicationContext context, CapturedOutput output) {
-        assertThat(output.getAll() + context.getStartupFailure()).contains(NAMED);
-        assertThat(context)
-                .getFailure()
-                .hasStackTraceContaining(DatabaseServer.isPostgres() ? NAMED : "Wrapper cannot run distlock's DDL");
+    private static void assertNamedBeforeDdl(AssertableApplicationContext context) {
+        assertThat(context).getFailure().hasStackTraceContaining(NAMED);
     }
 
     private static ApplicationContextRunner runner(DataSource shards) {

@@ -114,14 +114,13 @@ class DistributedTransactionManagerTests {
     }
 
     @Test
-    void remedyInsideTheTransactionOfAFrameworkWorksInTheLocalMode() {
+    void notSupportedAlsoLeavesTheTransactionOfAFramework() {
         database.instance()
-                .withPropertyValues("distlock.diagnostics.reject=txn.inside-local-transaction")
                 .run(context -> context.getBean(TransactionOperations.class).executeWithoutResult(chunk -> {
                     Runnable writer = () -> distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () -> {});
                     assertThatException()
                             .isThrownBy(writer::run)
-                            .withMessageContainingAll("Spring Batch", "NOT_SUPPORTED");
+                            .withMessageContainingAll("Spring Batch", "REQUIRES_NEW");
 
                     TransactionTemplate suspending =
                             new TransactionTemplate(context.getBean(PlatformTransactionManager.class));

@@ -43,7 +43,7 @@ class LibraryInternalsTests {
                     .calledBy("io.distlock.txn.autoconfigure.xa.HibernateFlushing")
                     .calledBy("io.distlock.txn.autoconfigure.joined.JpaWork")
                     .calledBy("io.distlock.txn.autoconfigure.cache.HibernateCache")
-                    .calledBy("io.distlock.txn.autoconfigure.local.LocalEntities")
+                    .calledBy("io.distlock.txn.autoconfigure.joined.RoutedContexts")
                     .checkOrWarn(
                             new NoOpLog() {
                                 @Override

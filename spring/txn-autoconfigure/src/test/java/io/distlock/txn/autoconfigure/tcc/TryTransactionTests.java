@@ -63,7 +63,7 @@ class TryTransactionTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"local.enabled=true", "services=orders", "xa.enabled=true"})
+    @ValueSource(strings = {"xa.enabled=false", "services=orders", "xa.enabled=true"})
     void intentTryThatOnlyReadsIsNotReported(String mode, CapturedOutput output) {
         database.instance()
                 .withPropertyValues("distlock.txn." + mode, "distlock.diagnostics.reject=tcc.*")

@@ -9,12 +9,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.distlock.diagnostics.catalog.AnnotationProblem;
 import io.distlock.diagnostics.catalog.JtaProblem;
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
+import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.transaction.Synchronization;
@@ -44,6 +44,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -185,6 +187,33 @@ class JtaCompatibilityTests {
     }
 
     @Test
+    void transactionOfAPoolWithoutXaIsIndependent() {
+        DataSource reports =
+                new DriverManagerDataSource("jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID()));
+        JdbcTemplate jdbc = new JdbcTemplate(reports);
+        jdbc.execute("CREATE TABLE report (id INT)");
+        JdbcTransactionManager manager = new JdbcTransactionManager(reports);
+
+        runner.withBean("reports", JdbcTransactionManager.class, () -> manager, definition -> ((AbstractBeanDefinition)
+                                definition)
+                        .setDefaultCandidate(false))
+                .run(context -> {
+                    context.getBean(Entries.class).distributed(() -> {
+                        ThreadTransaction thread = ThreadTransaction.current().orElseThrow();
+                        new TransactionTemplate(manager).executeWithoutResult(status -> {
+                            jdbc.update("INSERT INTO report VALUES (1)");
+                            assertThat(thread.isBypassed()).isTrue();
+                        });
+                        assertThat(thread.isBypassed()).isFalse();
+                        setRollbackOnly();
+                    });
+
+                    assertThat(context.getBean(Entries.class).count()).isZero();
+                    assertThat(jdbc.queryForList("SELECT id FROM report")).hasSize(1);
+                });
+    }
+
+    @Test
     void unrelatedManagerThatReplacesTheJtaManagerFailsStartup() {
         runner.withBean("other", PlatformTransactionManager.class, () -> mock()).run(context -> assertThat(context)
                 .getFailure()
@@ -291,15 +320,13 @@ class JtaCompatibilityTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void sqlOutsideTransactionalIsReportedOnlyIfItSurvivesTheRollback(boolean jta, CapturedOutput output) {
+    void sqlOutsideTransactionalRollsBack(boolean jta) {
         runner.withPropertyValues("distlock.txn.xa.enabled=" + jta).run(context -> {
             Entries entries = context.getBean(Entries.class);
 
             entries.distributed(JtaCompatibilityTests::setRollbackOnly);
 
-            assertThat(entries.count()).isEqualTo(jta ? 0 : 1);
-            assertThat(output.getAll().contains(LocalProblem.SQL_WITHOUT_TRANSACTION.tag()))
-                    .isEqualTo(!jta);
+            assertThat(entries.count()).isZero();
         });
     }
 

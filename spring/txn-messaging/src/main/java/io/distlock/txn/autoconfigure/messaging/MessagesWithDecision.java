@@ -5,7 +5,7 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.messaging.MessageBranch;
-import io.distlock.txn.xa.JdbcLocalBranch;
+import io.distlock.txn.xa.RidingBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class MessagesWithDecision implements JoinedResource {
     @Override
     public void beforeVotes() {
         if (transaction instanceof AdoptingTransaction adopting
-                && adopting.localBranch().orElse(null) instanceof JdbcLocalBranch local) {
+                && adopting.localBranch().orElse(null) instanceof RidingBranch local) {
             try {
                 local.writeIfIn(database.application(), this::write);
             } catch (SQLException e) {

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
@@ -15,6 +14,9 @@ import io.distlock.txn.autoconfigure.ServiceDatabase;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
+import io.distlock.txn.tcc.Cancel;
+import io.distlock.txn.tcc.TccParticipant;
+import io.distlock.txn.tcc.Try;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +52,7 @@ import org.springframework.transaction.support.TransactionOperations;
 /** Messages and participants follow the outcome, whatever has happened to the connection whose commit decides it. */
 class DecidingConnectionIT {
 
-    private static final String LOCAL = "distlock.txn.xa.enabled=false";
+    private static final String UNLISTED = "distlock.txn.xa.enabled=false";
     private static final String WAITING_FOR_STANDBY = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
 
     private static DatabaseServer server;
@@ -69,12 +71,12 @@ class DecidingConnectionIT {
     }
 
     static Stream<String> modes() {
-        return Stream.of(LOCAL, "distlock.txn.xa.enabled=true", "distlock.txn.services=orders");
+        return Stream.of(UNLISTED, "distlock.txn.xa.enabled=true", "distlock.txn.services=orders");
     }
 
     @Test
     void messageIsNotSentAfterARollbackIfTheWorkHasRestoredAutoCommit() {
-        instance(LOCAL).run(context -> {
+        instance(UNLISTED).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             ConnectionCallback<Boolean> legacyCleanUp = connection -> {
                 connection.rollback();
@@ -93,9 +95,8 @@ class DecidingConnectionIT {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void messageIsSentIfTheManagerDoesNotExposeItsConnection(CapturedOutput output) {
-        instance(LOCAL)
+    void messageIsSentIfTheManagerDoesNotExposeItsConnection() {
+        instance(UNLISTED)
                 .withPropertyValues("spring.datasource.hikari.auto-commit=false")
                 .withUserConfiguration(JpaWithoutDialect.class)
                 .run(context -> {
@@ -106,7 +107,6 @@ class DecidingConnectionIT {
 
                     assertThat(purchases()).containsExactly("committed");
                     assertSent("committed");
-                    assertThat(output).contains(LocalProblem.HIDDEN_CONNECTION.tag());
                 });
     }
 
@@ -196,7 +196,7 @@ class DecidingConnectionIT {
 
     @Test
     void messageIsNotSentIfTheWorkHasRestoredAutoCommitOnTheDriversConnection() {
-        instance(LOCAL).run(context -> {
+        instance(UNLISTED).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             ConnectionCallback<Boolean> legacyCleanUp = connection -> {
                 PgConnection driver = connection.unwrap(PgConnection.class);
@@ -251,20 +251,43 @@ class DecidingConnectionIT {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void managerThatHidesACancelledWaitIsReported(CapturedOutput output) {
+    void managerThatReleasesItsConnectionCannotHideACancelledWaitOfTheDecision() {
         RecordingParticipant stock = new RecordingParticipant("stock");
-        instance(LOCAL)
+        instance(UNLISTED)
                 .withPropertyValues("distlock.txn.recovery.interval=1h")
                 .withUserConfiguration(JpaThatReleasesItsConnection.class)
                 .withBean(RecordingParticipant.class, () -> stock)
                 .run(context -> {
                     FutureTask<Boolean> purchase = purchaseWith(stock, context);
+                    Callable<Boolean> hasReacted =
+                            () -> purchase.isDone() || (!purchases().isEmpty() && isWaitingForStandby());
 
-                    withoutStandby(purchase, purchase::isDone, () -> assertThat(output)
-                            .contains(
-                                    DatabaseProblem.CONNECTION_RELEASED_EARLY.tag(),
-                                    "hibernate.connection.handling_mode"));
+                    withoutStandby(
+                            purchase, hasReacted, () -> assertThat(stock.calls).containsExactly("prepare"));
+
+                    await().atMost(TestTimeout.LIMIT).until(() -> stock.calls.contains("commit"));
+                });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void managerThatHidesACancelledWaitOfAStepIsReported(CapturedOutput output) {
+        instance(UNLISTED)
+                .withPropertyValues("distlock.txn.recovery.interval=1h")
+                .withUserConfiguration(JpaThatReleasesItsConnection.class, Voucher.class)
+                .run(context -> {
+                    FutureTask<Boolean> purchase = new FutureTask<>(() -> {
+                        inTransaction(
+                                context, () -> context.getBean(Voucher.class).redeem("a"));
+                        return true;
+                    });
+                    String tag = DatabaseProblem.CONNECTION_RELEASED_EARLY.tag();
+
+                    withoutStandby(
+                            purchase, () -> purchase.isDone() || output.getAll().contains(tag), () -> assertThat(output)
+                                    .contains(tag, "hibernate.connection.handling_mode"));
+
+                    await().atMost(TestTimeout.LIMIT).until(purchase::isDone);
                 });
     }
 
@@ -402,6 +425,16 @@ class DecidingConnectionIT {
         JpaTransactionManager transactionManager(EntityManagerFactory factory) {
             return new JpaTransactionManager(factory);
         }
+    }
+
+    @TccParticipant(name = "voucher")
+    static class Voucher {
+
+        @Try(compensating = true)
+        public void redeem(String code) {}
+
+        @Cancel
+        public void restore(String code) {}
     }
 
     private static final class Broker implements MessageBroker<KafkaMessage> {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.diagnostics.catalog.MessageProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
@@ -266,21 +265,29 @@ class TransactionalMessagesTests {
     }
 
     @Test
-    void kafkaAsTheOnlyTransactionManagerIsReported() {
+    void sqlRollsBackAlthoughKafkaHasTheOnlyTransactionManager() {
         DefaultKafkaProducerFactory<String, String> producers = new DefaultKafkaProducerFactory<>(Map.of());
         producers.setTransactionIdPrefix("tx-");
 
         base(mode.withoutJta())
-                .withPropertyValues("distlock.diagnostics.reject=local.only-kafka-manager")
                 .withBean(
                         "kafkaTransactionManager",
                         KafkaTransactionManager.class,
                         () -> new KafkaTransactionManager<>(producers))
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .rootCause()
-                        .hasMessageContainingAll(
-                                LocalProblem.ONLY_KAFKA_MANAGER.tag(), "@Primary JdbcTransactionManager"));
+                .run(context -> {
+                    App app = new App(context, broker);
+                    app.jdbc().execute("CREATE TABLE receipt (id INT)");
+
+                    assertThatIllegalStateException()
+                            .isThrownBy(() -> app.distributed(() -> {
+                                app.jdbc().update("INSERT INTO receipt VALUES (1)");
+                                throw new IllegalStateException("declined");
+                            }))
+                            .withMessage("declined");
+
+                    assertThat(app.jdbc().queryForList("SELECT id FROM receipt"))
+                            .isEmpty();
+                });
     }
 
     @Test

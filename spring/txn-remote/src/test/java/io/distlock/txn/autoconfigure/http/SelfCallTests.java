@@ -2,7 +2,7 @@ package io.distlock.txn.autoconfigure.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -30,7 +30,6 @@ import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfigu
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionOperations;
 
 /** A service that calls itself, on the log that its local transactions could carry the decisions of. */
@@ -55,9 +54,9 @@ class SelfCallTests {
                     "distlock.txn.http.secret=" + Pod.SECRET,
                     "distlock.txn.http.targets.shop.order-timeout=50ms");
 
-    /** It would be committed by the thread that began the transaction, which is another one. */
+    /** The call runs on another thread, so its branch would have to be prepared. */
     @Test
-    void localWorkOfTheCallDoesNotJoinTheTransactionOfTheCaller() {
+    void writeOfTheCallIsRejectedWithoutAListOfServices() {
         runner.run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             jdbc.execute("CREATE TABLE entry (name VARCHAR(50))");
@@ -85,10 +84,8 @@ class SelfCallTests {
                     .get();
             call.responded(500, List.of(done.answer()), List.of());
 
-            assertThat(done.failure())
-                    .containsInstanceOf(IllegalTransactionStateException.class)
-                    .hasValueSatisfying(refused -> assertThat(refused)
-                            .hasMessageContainingAll(LocalProblem.IN_INCOMING_CALL.tag(), "REQUIRES_NEW"));
+            assertThat(done.failure()).hasValueSatisfying(rejected -> assertThat(rejected)
+                    .hasMessageContainingAll(JoinedProblem.PREPARE_WITHOUT_SERVICES.tag(), "distlock.txn.services"));
             assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
             assertThat(jdbc.queryForList("SELECT name FROM entry")).isEmpty();
         });

@@ -1,10 +1,10 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.Completion;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -17,6 +17,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -41,7 +41,6 @@ import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -86,7 +85,7 @@ class JpaTransactionTests {
     }
 
     @Test
-    void allWorkOfATransactionHasOnePersistenceContext() {
+    void laterMethodFindsWhatAnEarlierOneHasSaved() {
         run((bookings, stock, rows) ->
                 assertThat(bookings.findsWhatItHasSaved("a")).isTrue());
     }
@@ -114,6 +113,9 @@ class JpaTransactionTests {
             assertThatExceptionOfType(DataIntegrityViolationException.class).isThrownBy(() -> bookings.book("a"));
 
             assertThat(rows.names()).containsExactly("a");
+            assertThat(stock.calls).isEmpty();
+            assertThatExceptionOfType(DataIntegrityViolationException.class)
+                    .isThrownBy(() -> bookings.persistDirectly("a"));
             assertThat(stock.calls).containsExactly("rollback");
         });
     }
@@ -143,24 +145,18 @@ class JpaTransactionTests {
     }
 
     @Test
-    void entityManagerWithoutALocalTransactionIsRefused() {
+    void entityManagerWithoutALocalTransactionJoins() {
         run((bookings, stock, rows) -> {
-            assertThatExceptionOfType(UnexpectedRollbackException.class)
-                    .isThrownBy(() -> bookings.persistDirectly("a"))
-                    .withMessageContaining("Bookings.persistDirectly")
-                    .withMessageContaining("@Transactional");
-            assertThatExceptionOfType(IllegalTransactionStateException.class)
-                    .isThrownBy(() -> bookings.persistDirectlyBeforeOtherWork("b"))
-                    .withMessageContainingAll(
-                            TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.tag(), "@Transactional");
+            bookings.persistDirectly("a");
+            bookings.persistDirectlyBeforeOtherWork("b");
 
-            assertThat(rows.names()).isEmpty();
-            assertThat(stock.calls).containsExactly("rollback");
+            assertThat(rows.names()).containsExactly("a", "b", "b again");
+            assertThat(stock.calls).containsExactly("prepare", "commit");
         });
     }
 
     @Test
-    void entityManagerTakesPartInALocalTransactionThatHasBegunBefore() {
+    void entityManagerJoinsAfterALocalTransaction() {
         run((bookings, stock, rows) -> {
             bookings.persistDirectlyAfterOtherWork("a");
 
@@ -171,9 +167,9 @@ class JpaTransactionTests {
     @Test
     void jpaWorkBesideOtherBranchesNeedsLogInItsDatabase() {
         try (ConfigurableApplicationContext elsewhere = start("memory")) {
-            assertThatExceptionOfType(IllegalStateException.class)
+            assertThatExceptionOfType(UnexpectedRollbackException.class)
                     .isThrownBy(() -> elsewhere.getBean(Bookings.class).book("a"))
-                    .withMessageContaining("cannot have both local transaction 'transactionManager'");
+                    .withMessageContaining(JoinedProblem.PREPARE_WITHOUT_SERVICES.tag());
 
             assertThat(elsewhere.getBean(Rows.class).names()).isEmpty();
         }
@@ -202,8 +198,7 @@ class JpaTransactionTests {
 
     @Test
     void managerIsThatOfJpa() {
-        assertThat(AopUtils.getTargetClass(application.getBean(PlatformTransactionManager.class)))
-                .isEqualTo(JpaTransactionManager.class);
+        assertThat(application.getBean(PlatformTransactionManager.class)).isInstanceOf(JpaTransactionManager.class);
     }
 
     private static void run(Behaviour behaviour) {
@@ -321,7 +316,7 @@ class JpaTransactionTests {
         @DistributedTransaction
         public boolean findsWhatItHasSaved(String name) {
             Booking saved = repository.save(new Booking(name));
-            return repository.findAll().stream().anyMatch(found -> found == saved);
+            return repository.findAll().stream().anyMatch(found -> Objects.equals(found.id, saved.id));
         }
 
         @DistributedTransaction

@@ -2,10 +2,11 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryInternals;
 import io.distlock.spring.settings.ApplicationProblems;
-import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.DistributedTransactionProperties;
+import io.distlock.txn.autoconfigure.Integration;
 import io.distlock.txn.autoconfigure.SchemaInitialization;
 import io.distlock.txn.autoconfigure.ServiceList;
+import io.distlock.txn.autoconfigure.TransactionConfigurationException;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.database.ForcedCommitVerifier;
 import io.distlock.txn.autoconfigure.database.HibernateSessions;
@@ -25,52 +26,48 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.NativeDetector;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
-/** Auto-configuration of joined connections, which {@code distlock.txn.services} selects unless JTA is enabled. */
-@AutoConfiguration(after = DistributedTransactionAutoConfiguration.class)
-@ConditionalOnClass({DataSourceUtils.class, EmbeddedDatabaseConnection.class})
+/** Configuration of joined connections. It comes with the coordinator unless JTA is enabled, so that no application can leave it out. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(DataSourceUtils.class)
 @ConditionalOnBean(TransactionEngines.class)
-@Conditional(JoinedConnectionsAutoConfiguration.OnJoinedConnectionsCondition.class)
+@Conditional(JoinedConnectionsConfiguration.OnJoinedConnectionsCondition.class)
 @EnableConfigurationProperties(XaProperties.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-public final class JoinedConnectionsAutoConfiguration {
+public final class JoinedConnectionsConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static JoinedDataSources joinedDataSources() {
-        return new JoinedDataSources();
+    static SetupChecks joinedSetupChecks(Environment environment) {
+        SetupChecks checks = new SetupChecks(ServiceList.areListed(environment));
+        checks.add(JoinedConnectionsConfiguration::requireSupportedRuntime);
+        return checks;
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static JoinedManagers joinedTransactionManagers() {
-        String feature = "Joined connections";
-        SpringInternals.verify(feature);
-        ManagerSubclass.internals().require(feature);
-        RawConnections.internals().require(feature);
-        JoinedRouter.internals().require(feature);
-        CallStack.hibernateInternals().require(feature);
-        LibraryInternals.of("the PostgreSQL driver")
-                .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
-                .require(feature);
-        for (String caller : List.of(".DetachedEntities", ".RoutedContexts")) {
-            HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + caller);
-        }
-        return new JoinedManagers();
+    static JoinedDataSources joinedDataSources(SetupChecks checks) {
+        return new JoinedDataSources(checks);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static JoinedManagers joinedTransactionManagers(SetupChecks checks) {
+        return new JoinedManagers(checks);
     }
 
     @Bean
@@ -82,6 +79,7 @@ public final class JoinedConnectionsAutoConfiguration {
     ConnectionMode joinedConnections(
             JoinedManagers managers,
             JoinedDataSources dataSources,
+            SetupChecks checks,
             PoolLimits limits,
             DistributedTransactionProperties properties) {
         Map<DataSource, JoinedWorkLimit> known = new ConcurrentHashMap<>(); // finding a pool takes reflection
@@ -90,7 +88,7 @@ public final class JoinedConnectionsAutoConfiguration {
                 dataSource -> known.computeIfAbsent(dataSource, limits::of),
                 dataSources,
                 new LockWaitLimit(properties.lockWait()));
-        return new JoinedMode(setup);
+        return new JoinedMode(setup, checks);
     }
 
     @Bean
@@ -124,14 +122,32 @@ public final class JoinedConnectionsAutoConfiguration {
                 ApplicationProblems.of(beans));
     }
 
+    private static void requireSupportedRuntime() {
+        if (NativeDetector.inNativeImage()) {
+            throw new TransactionConfigurationException(
+                    "Joined connections are not available in a native image", "Use JTA: distlock.txn.xa.enabled=true.");
+        }
+        String feature = "Joined connections";
+        SpringInternals.verify(feature);
+        ManagerSubclass.internals().require(feature);
+        RawConnections.internals().require(feature);
+        JoinedRouter.internals().require(feature);
+        CallStack.hibernateInternals().require(feature);
+        LibraryInternals.of("the PostgreSQL driver")
+                .expect(!PostgresDriver.isUnsupported(), PostgresDriver.INTERNALS)
+                .require(feature);
+        for (String caller : List.of(".DetachedEntities", ".RoutedContexts")) {
+            HibernateSessions.checkInternals(JoinedManagers.class.getPackageName() + caller);
+        }
+    }
+
     static final class OnJoinedConnectionsCondition extends SpringBootCondition {
 
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return ServiceList.joinConnections(context.getEnvironment())
-                    ? ConditionOutcome.match("distlock.txn.services is set")
-                    : ConditionOutcome.noMatch(
-                            "distlock.txn.services is not set, JTA is enabled, or local work is disabled");
+            return Integration.of(context.getEnvironment()) == Integration.JOINED
+                    ? ConditionOutcome.match("JTA is not enabled")
+                    : ConditionOutcome.noMatch("JTA is enabled");
         }
     }
 }

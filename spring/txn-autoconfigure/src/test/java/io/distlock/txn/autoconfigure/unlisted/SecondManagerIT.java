@@ -1,7 +1,6 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distlock.devservers.DatabaseServer;
@@ -169,16 +168,14 @@ class SecondManagerIT {
     }
 
     @Test
-    void jpaManagerCannotFollowAJdbcManager() {
+    void jpaManagerCanFollowAJdbcManager() {
         instance().run(context -> {
-            assertThatException()
-                    .isThrownBy(() -> distributed(context, () -> {
-                        write(context, "jdbc", "written");
-                        read(context, "jpa");
-                    }))
-                    .withMessageContaining("JPA");
+            distributed(context, () -> {
+                write(context, "jdbc", "written");
+                read(context, "jpa");
+            });
 
-            assertThat(purchases()).isEmpty();
+            assertThat(purchases()).containsExactly("written");
         });
     }
 

@@ -1,4 +1,4 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;

@@ -1,25 +1,15 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.mockito.AdditionalAnswers.delegatesTo;
-import static org.mockito.Mockito.doReturn;
-import static org.mockito.Mockito.mock;
 
-import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
+import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.DistributedTransactionAutoConfiguration;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
-import io.distlock.txn.autoconfigure.RunningEngine;
-import io.distlock.txn.autoconfigure.TransactionEngines;
-import io.distlock.txn.autoconfigure.VisibleWarnings;
 import io.distlock.txn.autoconfigure.advice.DistributedTransactionAdviceAutoConfiguration;
-import io.distlock.txn.autoconfigure.manager.CalledMethods;
-import io.distlock.txn.autoconfigure.manager.ExistingTransactionDefinition;
-import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.autoconfigure.manager.RunningStep;
-import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,34 +17,25 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.DataIntegrityViolationException;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
-import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
-/** Local transactions of Boot's own manager inside of distributed ones, on H2. */
+/** Local transactions of Boot's own manager inside distributed ones, on H2 and without a list of services. */
 class LocalTransactionTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -75,8 +56,7 @@ class LocalTransactionTests {
         runner.run(context -> {
             PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
 
-            assertThat(AopUtils.getTargetClass(manager)).isEqualTo(JdbcTransactionManager.class);
-            assertThat(manager).isInstanceOf(ResourceTransactionManager.class);
+            assertThat(manager).isInstanceOf(JdbcTransactionManager.class);
         });
     }
 
@@ -107,22 +87,18 @@ class LocalTransactionTests {
     }
 
     @Test
-    void localRollbackThatIsSwallowedDoomsTheDistributedTransaction() {
+    void localRollbackThatIsSwallowedUndoesOnlyItsOwnWork() {
         run((work, context) -> {
-            assertThatExceptionOfType(UnexpectedRollbackException.class)
-                    .isThrownBy(() -> work.distributed(() -> {
-                        work.local(() -> work.insert("a"));
-                        try {
-                            work.local(() -> {
-                                throw new IllegalArgumentException();
-                            });
-                        } catch (IllegalArgumentException e) {
-                            // swallowed
-                        }
-                    }))
-                    .withMessageContaining("transactionManager");
+            work.distributed(() -> {
+                work.local(() -> work.insert("a"));
+                assertThatExceptionOfType(IllegalArgumentException.class)
+                        .isThrownBy(() -> work.local(() -> {
+                            work.insert("undone");
+                            throw new IllegalArgumentException();
+                        }));
+            });
 
-            assertThat(work.seenByOthers()).isEmpty();
+            assertThat(work.seenByOthers()).containsExactly("a");
         });
     }
 
@@ -198,18 +174,20 @@ class LocalTransactionTests {
     }
 
     @Test
-    void propagationsThatNeedATransactionFindOne() {
+    void propagationsRelateToLocalTransactionsAndAllOfThemJoin() {
         run((work, context) -> {
             work.distributed(() -> {
-                work.local(TransactionDefinition.PROPAGATION_MANDATORY, () -> work.insert("mandatory"));
+                assertThatExceptionOfType(IllegalTransactionStateException.class)
+                        .isThrownBy(() -> work.local(TransactionDefinition.PROPAGATION_MANDATORY, () -> {}));
+                work.local(
+                        () -> work.local(TransactionDefinition.PROPAGATION_MANDATORY, () -> work.insert("mandatory")));
                 work.local(TransactionDefinition.PROPAGATION_SUPPORTS, () -> work.insert("supports"));
                 work.local(TransactionDefinition.PROPAGATION_NESTED, () -> work.insert("nested"));
-                assertThatExceptionOfType(IllegalTransactionStateException.class)
-                        .isThrownBy(() -> work.local(TransactionDefinition.PROPAGATION_NEVER, () -> {}));
+                work.local(TransactionDefinition.PROPAGATION_NEVER, () -> work.insert("never"));
                 assertThat(work.seenByOthers()).isEmpty();
             });
 
-            assertThat(work.seenByOthers()).containsExactly("mandatory", "supports", "nested");
+            assertThat(work.seenByOthers()).containsExactly("mandatory", "supports", "nested", "never");
         });
     }
 
@@ -230,33 +208,29 @@ class LocalTransactionTests {
     }
 
     @Test
-    void branchBesidePlainLocalWorkIsRefused() {
+    void writeBesideAnotherBranchIsRejectedIfTheLogIsElsewhere() {
         run((work, context) -> {
             RecordingParticipant stock = context.getBean(RecordingParticipant.class);
-            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+            Runnable write = () -> work.local(() -> work.insert("a"));
+            Runnable reserve = () -> stock.work(context.getBean(TransactionCoordinator.class));
 
-            assertThatExceptionOfType(IllegalStateException.class)
-                    .isThrownBy(() -> work.distributed(() -> {
-                        work.local(() -> work.insert("a"));
-                        stock.work(coordinator);
-                    }))
-                    .withMessageContainingAll(
-                            "'transactionManager'", "'stock'", "distlock.txn.xa.enabled=true", "JDBC log");
-            assertThatExceptionOfType(IllegalTransactionStateException.class)
-                    .isThrownBy(() -> work.distributed(() -> {
-                        stock.work(coordinator);
-                        work.local(() -> work.insert("a"));
-                    }))
-                    .withMessageContainingAll(
-                            "'transactionManager'", "'stock'", "distlock.txn.xa.enabled=true", "JDBC log");
+            for (List<Runnable> steps : List.of(List.of(write, reserve), List.of(reserve, write))) {
+                assertThatExceptionOfType(UnexpectedRollbackException.class)
+                        .isThrownBy(() -> work.distributed(() -> steps.forEach(Runnable::run)))
+                        .withMessageContainingAll(
+                                JoinedProblem.PREPARE_WITHOUT_SERVICES.tag(),
+                                "dataSource'",
+                                "distlock.txn.services",
+                                "distlock.txn.xa.non-xa-data-sources");
+            }
 
             assertThat(work.seenByOthers()).isEmpty();
-            assertThat(stock.calls).containsOnly("rollback");
+            assertThat(stock.calls).contains("rollback").doesNotContain("commit");
         });
     }
 
     @Test
-    void whatIsOnlyReadInIsNoBranch() {
+    void databaseThatWasOnlyReadNeedsNoPrepare() {
         run((work, context) -> {
             RecordingParticipant stock = context.getBean(RecordingParticipant.class);
             work.local(() -> work.insert("a"));
@@ -283,7 +257,7 @@ class LocalTransactionTests {
     }
 
     @Test
-    void connectionUsedBeforeLocalTransactionIsSuspended() {
+    void sqlBeforeAndAfterALocalTransactionSharesItsBranch() {
         run((work, context) -> {
             List<String> events = new ArrayList<>();
 
@@ -300,28 +274,6 @@ class LocalTransactionTests {
             });
 
             assertThat(events).containsExactly("afterCommit sees [a]");
-        });
-    }
-
-    @Test
-    void secondDatabaseIsRefused() {
-        runner.withUserConfiguration(SecondDatabase.class).run(context -> {
-            LocalWork work = new LocalWork(context);
-            PlatformTransactionManager second = context.getBean("second", PlatformTransactionManager.class);
-
-            assertThatExceptionOfType(IllegalTransactionStateException.class)
-                    .isThrownBy(() -> work.distributed(() -> {
-                        work.local(() -> work.insert("a"));
-                        new TransactionTemplate(second).executeWithoutResult(status -> {});
-                    }))
-                    .withMessageContainingAll(
-                            LocalProblem.SECOND_DATABASE.tag(),
-                            "'transactionManager'",
-                            "'second'",
-                            "distlock.txn.xa.enabled=true",
-                            "TCC");
-
-            assertThat(work.seenByOthers()).isEmpty();
         });
     }
 
@@ -358,65 +310,40 @@ class LocalTransactionTests {
     }
 
     @Test
-    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
-    void statementThatSurvivesARollbackIsReportedOnce(CapturedOutput output) {
-        String warning = LocalProblem.SQL_WITHOUT_TRANSACTION.tag();
+    void sqlOutsideLocalTransactionsRollsBackUnlessItIsIndependent() {
         run((work, context) -> {
-            Runnable fail = () -> {
-                throw new IllegalArgumentException();
-            };
             work.distributed(() -> work.insert("committed"));
+
             assertThatExceptionOfType(IllegalArgumentException.class)
                     .isThrownBy(() -> work.distributed(() -> {
-                        work.local(() -> work.insert("undone"));
-                        work.insert("undone too");
+                        work.insert("undone");
+                        work.local(() -> work.insert("undone too"));
                         work.local(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> work.insert("independent"));
-                        fail.run();
-                    }));
-            assertThatExceptionOfType(IllegalArgumentException.class)
-                    .isThrownBy(() -> work.distributed(() -> {
-                        try (TransactionCoordinator.Scope step = new RunningStep(
-                                        "step",
-                                        ThreadTransaction.current()
-                                                .orElseThrow()
-                                                .transaction())
-                                .enter()) {
+                        Transaction transaction =
+                                ThreadTransaction.current().orElseThrow().transaction();
+                        try (TransactionCoordinator.Scope step = new RunningStep("step", transaction).enter()) {
                             work.insert("compensated");
                         }
-                        fail.run();
+                        throw new IllegalArgumentException();
                     }));
-            assertThat(output).doesNotContain(warning);
 
-            for (int i = 0; i < 2; i++) {
-                assertThatExceptionOfType(UnexpectedRollbackException.class)
-                        .isThrownBy(() -> work.distributed(() -> {
-                            work.insert("survives");
-                            assertThatExceptionOfType(IllegalArgumentException.class)
-                                    .isThrownBy(() -> work.local(fail));
-                        }));
-            }
-
-            assertThat(work.seenByOthers())
-                    .containsExactly("committed", "independent", "compensated", "survives", "survives");
-            assertThat(output).containsOnlyOnce(warning).contains("Transaction 'test'");
+            assertThat(work.seenByOthers()).containsExactly("committed", "independent", "compensated");
         });
     }
 
     @Test
-    @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
-    void autoCommittedStatementOfAnIncomingCallIsReportedAtItsVote(CapturedOutput output) {
+    void firstMethodCanBeNestedAndRollBack() {
         run((work, context) -> {
-            RunningEngine engine = context.getBean(TransactionEngines.class).engine("");
-            IncomingCall call = mock(IncomingCall.class, delegatesTo(engine.begin(TransactionOptions.of("remote"))));
-            doReturn(mock(CalledMethods.class)).when(call).methods();
-            PlatformTransactionManager manager =
-                    context.getBean(SpringTransactionCoordinator.class).manager();
+            work.distributed(() -> {
+                assertThatExceptionOfType(IllegalArgumentException.class)
+                        .isThrownBy(() -> work.local(TransactionDefinition.PROPAGATION_NESTED, () -> {
+                            work.insert("undone");
+                            throw new IllegalArgumentException();
+                        }));
+                work.local(() -> work.insert("kept"));
+            });
 
-            TransactionStatus status = manager.getTransaction(new ExistingTransactionDefinition(engine, call));
-            work.insert("a");
-            manager.commit(status);
-
-            assertThat(output).containsOnlyOnce(LocalProblem.CALL_WITHOUT_TRANSACTION.tag());
+            assertThat(work.seenByOthers()).containsExactly("kept");
         });
     }
 
@@ -451,23 +378,6 @@ class LocalTransactionTests {
         @Bean
         RecordingParticipant stock() {
             return new RecordingParticipant("stock");
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    static class SecondDatabase {
-
-        @Bean
-        PlatformTransactionManager transactionManager(DataSource dataSource) {
-            new JdbcTemplate(dataSource)
-                    .execute("CREATE TABLE entry (id INT GENERATED ALWAYS AS IDENTITY, name VARCHAR(50))");
-            return new JdbcTransactionManager(dataSource);
-        }
-
-        @Bean
-        PlatformTransactionManager second() {
-            return new JdbcTransactionManager(
-                    new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID(), "sa", ""));
         }
     }
 }

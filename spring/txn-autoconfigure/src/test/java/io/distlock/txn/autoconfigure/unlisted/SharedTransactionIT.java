@@ -1,18 +1,18 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
-import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -29,11 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -46,14 +43,12 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The local transaction stays open between the methods that use it. No write in it is lost or committed early, whichever code makes it. */
-@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+/** The branch stays open between the methods that use it. No write in it is lost or committed early, whichever code makes it. */
 class SharedTransactionIT {
 
     private static final String NO_BEAN = "no bean";
@@ -113,28 +108,30 @@ class SharedTransactionIT {
     }
 
     @Test
-    void writeThatTheDatabaseDiscardsAfterAnIgnoredErrorIsReported(CapturedOutput output) {
-        run(bank -> {
-            bank.distributed(() -> {
-                bank.read("jdbc");
-                bank.add(1);
-                assertThatExceptionOfType(DuplicateKeyException.class)
-                        .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
-            });
-
-            assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
-        });
+    void writeThatTheDatabaseDiscardsAfterAnIgnoredErrorFailsTheCommit() {
+        run(bank -> assertThatExceptionOfType(TransactionRolledBackException.class)
+                .isThrownBy(() -> bank.distributed(() -> {
+                    bank.read("jdbc");
+                    bank.add(1);
+                    assertThatExceptionOfType(DuplicateKeyException.class)
+                            .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
+                }))
+                .withMessageContaining(JoinedProblem.FAILED_STATEMENT.tag()));
     }
 
     @Test
-    void lostConnectionOfAReadOnlyMethodOnlyWarns(CapturedOutput output) {
-        run(bank -> bank.distributed(() -> {
-            bank.read("jdbc");
-            Integer session = bank.jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
-            database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
-        }));
+    void lostConnectionDoesNotReportASuccess() {
+        run(bank -> {
+            assertThatException()
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jdbc");
+                        bank.add(1);
+                        Integer session = bank.jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+                        database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
+                    }));
 
-        assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
+            assertThat(balances()).containsExactly(100);
+        });
     }
 
     @Test
@@ -150,19 +147,14 @@ class SharedTransactionIT {
     }
 
     @Test
-    void entityOfAReadOnlyMethodIsNotStoredAndItsChangeIsReported(CapturedOutput output) {
+    void changeInsideAReadOnlyMethodIsNotStored() {
         run(bank -> {
-            bank.distributed(() -> bank.read("jpa"));
-            assertThat(output).doesNotContain(LocalProblem.UNSAVED_ENTITY.tag());
-
             bank.distributed(() -> {
-                bank.read("jpa");
-                bank.account().balance = 0;
-                bank.entities.createQuery("FROM account").getResultList();
+                bank.read("jpa", () -> bank.account().balance = 0);
+                bank.entities.createQuery(ADD_TEN).executeUpdate();
             });
 
-            assertThat(balances()).containsExactly(100);
-            assertThat(output).contains(LocalProblem.UNSAVED_ENTITY.tag());
+            assertThat(balances()).containsExactly(110);
         });
     }
 
@@ -280,24 +272,15 @@ class SharedTransactionIT {
     }
 
     @Test
-    void flushAfterANativeQueryIsReported(CapturedOutput output) {
+    void changeInAReadOnlyMethodIsNotFlushedByALaterWritingOne() {
         run(bank -> {
-            Runnable query = () ->
-                    bank.entities.createNativeQuery("SELECT id FROM account").getResultList();
-
-            bank.distributed(() -> {
-                bank.read("jpa", query);
-                bank.account().balance = 3;
-                bank.write("jpa", query);
-            });
-            assertThat(output).doesNotContain(LocalProblem.LATE_FLUSH.tag());
-
             bank.distributed(() -> {
                 bank.read("jpa", () -> bank.account().balance = 4);
-                query.run();
+                bank.entities.createNativeQuery(ADD_TEN).executeUpdate();
                 bank.write("jpa", () -> {});
             });
-            assertThat(output).contains(LocalProblem.LATE_FLUSH.tag());
+
+            assertThat(balances()).containsExactly(110);
         });
     }
 
@@ -324,27 +307,18 @@ class SharedTransactionIT {
     }
 
     @Test
-    void unsavedChangeThatABulkUpdateStoresIsReported(CapturedOutput output) {
-        run(bank -> bank.distributed(() -> {
-            bank.read("jpa", () -> bank.account().balance = 0);
-            bank.entities.createQuery(ADD_TEN).executeUpdate();
-        }));
+    void caughtFailureOfAManagerThatIsNoBeanInAJpaMethodKeepsTheLaterWrite() {
+        run(bank -> {
+            bank.distributed(() -> bank.write("jpa", () -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> bank.write(NO_BEAN, () -> {
+                            throw new IllegalStateException("declined");
+                        }));
+                bank.add(10);
+            }));
 
-        assertThat(output).contains(LocalProblem.FLUSHED_ENTITY.tag());
-    }
-
-    @Test
-    void caughtFailureOfAManagerThatIsNoBeanInAJpaMethodIsReported(CapturedOutput output) {
-        run(bank -> assertThatExceptionOfType(TransactionRolledBackException.class)
-                .isThrownBy(() -> bank.distributed(() -> bank.write("jpa", () -> {
-                    assertThatIllegalStateException()
-                            .isThrownBy(() -> bank.write(NO_BEAN, () -> {
-                                throw new IllegalStateException("declined");
-                            }));
-                    bank.add(10);
-                }))));
-
-        assertThat(output).contains(LocalProblem.UNOBSERVED_ROLLBACK.tag());
+            assertThat(balances()).containsExactly(110);
+        });
     }
 
     @Test
@@ -360,20 +334,15 @@ class SharedTransactionIT {
     }
 
     @Test
-    void entitiesThatAJdbcManagerCanOutdateAreReported(CapturedOutput output) {
+    void jpaMethodSeesTheChangesOfAJdbcManager() {
         run(bank -> {
-            bank.distributed(() -> {
-                bank.read("jpa");
-                bank.write("jdbc", () -> bank.add(10));
-            });
-            assertThat(output).doesNotContain(LocalProblem.SQL_AFTER_JPA.tag());
-
             bank.distributed(() -> {
                 bank.write("jpa", bank::account);
                 bank.write("jdbc", () -> bank.add(10));
+                bank.write("jpa", () -> bank.account().balance += 1);
             });
 
-            assertThat(output).contains(LocalProblem.SQL_AFTER_JPA.tag());
+            assertThat(balances()).containsExactly(111);
         });
     }
 
@@ -411,34 +380,30 @@ class SharedTransactionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jpa", "jdbc"})
-    void rollbackOfAManagerThatIsNoBeanRollsTheTransactionBack(String manager) {
+    void rollbackOfAManagerThatIsNoBeanUndoesOnlyItsWork(String manager) {
         run(bank -> {
-            assertThatExceptionOfType(TransactionRolledBackException.class)
-                    .isThrownBy(() -> bank.distributed(() -> {
-                        bank.write(manager, () -> bank.add(10));
-                        bank.template(NO_BEAN).executeWithoutResult(status -> {
-                            bank.add(1);
-                            status.setRollbackOnly();
-                        });
-                    }));
+            bank.distributed(() -> {
+                bank.write(manager, () -> bank.add(10));
+                bank.template(NO_BEAN).executeWithoutResult(status -> {
+                    bank.add(1);
+                    status.setRollbackOnly();
+                });
+            });
 
-            assertThat(balances()).containsExactly(100);
+            assertThat(balances()).containsExactly(110);
         });
     }
 
     @Test
-    void firstWriteInsideATransactionOfAManagerThatIsNoBeanIsReported(CapturedOutput output) {
+    void firstWriteInsideATransactionOfAManagerThatIsNoBeanJoins() {
         run(bank -> {
             bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1))));
-
-            assertThat(balances()).containsExactly(101);
-            assertThat(output).contains(LocalProblem.UNOBSERVED_MANAGER.tag());
-
             bank.rollBack(() -> {
                 bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)));
                 bank.write("jdbc", () -> bank.add(10));
             });
-            assertThat(balances()).as("later work joins").containsExactly(102);
+
+            assertThat(balances()).containsExactly(101);
         });
     }
 
@@ -476,17 +441,14 @@ class SharedTransactionIT {
     }
 
     @Test
-    void jpaWriteInsideANestedJdbcMethodIsRejected() {
+    void jpaWriteInsideANestedJdbcMethodFailsAsInPlainSpring() {
         run(bank -> {
             TransactionTemplate nested = bank.template("jdbc");
             nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            Runnable work = () -> nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
 
-            assertThatExceptionOfType(NestedTransactionNotSupportedException.class)
-                    .isThrownBy(() -> bank.distributed(() -> {
-                        bank.read("jpa");
-                        nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
-                    }))
-                    .withMessageContaining(LocalProblem.JPA_INSIDE_NESTED.tag());
+            assertThatThrownBy(work::run).hasMessageContaining("Pre-bound JDBC Connection");
+            assertThatThrownBy(() -> bank.distributed(work)).hasMessageContaining("Pre-bound JDBC Connection");
         });
     }
 
@@ -509,8 +471,7 @@ class SharedTransactionIT {
                     bank.entities.lock(bank.account(), LockModeType.OPTIMISTIC_FORCE_INCREMENT);
                     database.jdbc().update("UPDATE account SET version = version + 1");
                 })))
-                .isInstanceOf(TransactionRolledBackException.class)
-                .withCauseInstanceOf(OptimisticLockingFailureException.class));
+                .isInstanceOf(OptimisticLockingFailureException.class));
     }
 
     private void run(Consumer<Bank> test) {
