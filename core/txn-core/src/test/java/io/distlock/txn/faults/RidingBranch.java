@@ -31,15 +31,10 @@ final class RidingBranch implements LocalBranch {
     @Override
     public LocalResult commitWith(DecisionRecord decision) {
         try {
-            log.recordIn(connection, decision);
-        } catch (CommitRefusedException e) {
-            rollback();
-            return new LocalResult.RolledBack(e);
-        }
-        try {
-            connection.commit();
-            log.settled(decision.transaction());
+            log.commitIn(connection, decision);
             return new LocalResult.Committed();
+        } catch (CommitRefusedException e) {
+            return new LocalResult.RolledBack(e);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

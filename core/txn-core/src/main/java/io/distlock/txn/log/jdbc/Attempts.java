@@ -15,25 +15,11 @@ import java.util.concurrent.atomic.AtomicReference;
 final class Attempts {
 
     private final ConcurrentMap<TransactionId, Integer> unsettled = new ConcurrentHashMap<>();
-    private final ConcurrentMap<TransactionId, Attempt> rides = new ConcurrentHashMap<>();
 
     /** An attempt that has not been sent yet. */
     Attempt begin(TransactionId transaction) {
         unsettled.merge(transaction, 1, Integer::sum);
         return new Attempt(() -> unsettled.computeIfPresent(transaction, (id, count) -> count == 1 ? null : count - 1));
-    }
-
-    /** An attempt in the transaction of an initiator, who will tell how that has ended. */
-    void ride(TransactionId transaction, Attempt attempt) {
-        rides.put(transaction, attempt);
-    }
-
-    /** The initiator's transaction has ended, one way or the other. */
-    void rideEnded(TransactionId transaction) {
-        Attempt ride = rides.remove(transaction);
-        if (ride != null) {
-            ride.settle();
-        }
     }
 
     boolean isSettled(TransactionId transaction) {

@@ -32,7 +32,7 @@ import javax.sql.DataSource;
  * A decision log in PostgreSQL, MySQL or MariaDB, with H2 for tests. {@link DecisionLogSchema} creates its tables.
  *
  * <p>A commit costs one statement, which is a transaction of its own: it locks the owner row against the fence, sees that it is not
- * fenced, and inserts the decision. Where an initiator works in the same database, {@link #recordIn} does the same in its own
+ * fenced, and inserts the decision. Where an initiator works in the same database, {@link #commitIn} does the same in its own
  * transaction, so that one commit makes its work and the decision durable and costs no other. A decision is as durable as a commit
  * of the database is; with replicas, only synchronous replication lets it survive a failover. A database that was rolled back to a
  * backup has lost decisions. The data source leads to the primary.
@@ -165,26 +165,10 @@ public final class JdbcDecisionLog implements DecisionLog {
     }
 
     /**
-     * Records COMMIT in the caller's transaction, as the last statement of it; the caller then commits. From here on the server ends
-     * the transaction if the caller is silent for longer than {@link JdbcDecisionLogOptions#rideTimeout()}, as a recoverer waits for
-     * it. Blocks, for at most {@link JdbcDecisionLogOptions#lockTimeout()} where another transaction decides. On MySQL and
-     * MariaDB the limit is {@link JdbcDecisionLogOptions#stepTimeout()}, and a rejection rolls the transaction back to release its locks.
-     *
-     * <p>After any exception the caller rolls back, and the transaction has certainly not committed. After a normal return it calls
-     * {@link #settled} as soon as it knows how its transaction has ended; until then {@link #collect} leaves the decision.
-     *
-     * @param connection with an open transaction on the database of the log, see {@link #livesIn}
-     * @throws CommitRefusedException if the incarnation is fenced or a decision stands already
-     * @throws DecisionLogException if the database failed
-     * @throws IllegalStateException if the connection commits each statement by itself
-     */
-    public void recordIn(Connection connection, DecisionRecord commit) {
-        require(commit, Decision.COMMIT);
-        rides.record(connection, commit);
-    }
-
-    /**
-     * Records COMMIT in the caller's transaction and commits that, in one request where the database can. Blocks, as {@link #recordIn}.
+     * Records COMMIT in the caller's transaction and commits that, in one request where the database can. From here on the server ends the
+     * transaction if the caller is silent for longer than {@link JdbcDecisionLogOptions#rideTimeout()}, because recovery waits for it. Blocks,
+     * for at most {@link JdbcDecisionLogOptions#lockTimeout()} where another transaction decides. On MySQL and MariaDB the limit is
+     * {@link JdbcDecisionLogOptions#stepTimeout()}.
      *
      * @param connection with an open transaction on the database of the log, see {@link #livesIn}
      * @throws CommitRefusedException if the incarnation is fenced or a decision stands already; the transaction has rolled back
@@ -202,14 +186,13 @@ public final class JdbcDecisionLog implements DecisionLog {
         return SqlFailure.meansRollback(failure);
     }
 
-    /** Tells that the transaction which {@link #recordIn} wrote to has committed or rolled back for certain. May be repeated. */
-    public void settled(TransactionId transaction) {
-        rides.ended(transaction);
-    }
-
     /** Whether transactions on connections of this very object can carry decisions of this log. */
     public boolean livesIn(DataSource other) {
         return dataSource == other;
+    }
+
+    Decisions decisions() {
+        return decisions;
     }
 
     @Override
@@ -278,7 +261,7 @@ public final class JdbcDecisionLog implements DecisionLog {
     /**
      * {@inheritDoc}
      *
-     * <p>Here that are the records of attempts whose answers were lost, those of {@link #recordIn} without {@link #settled}, and
+     * <p>Here that are the records of attempts whose answers were lost, and
      * those of every incarnation but the present one of this process.
      */
     @Override

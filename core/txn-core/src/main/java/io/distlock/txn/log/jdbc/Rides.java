@@ -2,7 +2,6 @@ package io.distlock.txn.log.jdbc;
 
 import io.distlock.jdbc.DriverConnection;
 import io.distlock.jdbc.SqlFailure;
-import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.TransactionId;
 import io.distlock.txn.log.jdbc.Attempts.Attempt;
 import io.distlock.txn.log.jdbc.Standing.OwnerState;
@@ -20,31 +19,6 @@ final class Rides {
     Rides(Decisions decisions, Lifetime lifetime) {
         this.decisions = decisions;
         this.lifetime = lifetime;
-    }
-
-    /** See {@link JdbcDecisionLog#recordIn}. */
-    void record(Connection connection, DecisionRecord commit) {
-        TransactionId transaction = commit.transaction();
-        Attempt attempt = lifetime.begin(transaction);
-        boolean recorded = false;
-        try {
-            requireOpenTransaction(connection, transaction);
-            Optional<Standing> standing = decisions.ride(connection, commit);
-            if (standing.isPresent()) {
-                throw refusal(transaction, standing.get());
-            }
-            recorded = true;
-        } catch (SQLException e) {
-            throw new DecisionLogException(
-                    "COMMIT of %s cannot be recorded in the transaction of its initiator, which has to roll back: %s"
-                            .formatted(transaction, e.getMessage()),
-                    e);
-        } finally {
-            if (!recorded) {
-                attempt.settle(); // the caller rolls back
-            }
-        }
-        lifetime.attempts(transaction).ifPresent(attempts -> attempts.ride(transaction, attempt));
     }
 
     /** See {@link JdbcDecisionLog#commitIn}. */
@@ -65,11 +39,6 @@ final class Rides {
         if (standing.isPresent()) {
             throw refusal(transaction, standing.get());
         }
-    }
-
-    /** The initiator's transaction has ended, one way or the other. */
-    void ended(TransactionId transaction) {
-        lifetime.attempts(transaction).ifPresent(attempts -> attempts.rideEnded(transaction));
     }
 
     private CommitRefusedException refusal(TransactionId transaction, Standing standing) {

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.alibaba.druid.pool.DruidDataSource;
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.txn.DecisionLogException;
 import io.distlock.txn.spi.CommitResult;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Incarnation;
@@ -101,8 +100,6 @@ class BlockedStatementsIT {
             initiator.setNetworkTimeout(Runnable::run, (int) TestTimeout.LIMIT.toMillis());
             initiator.setAutoCommit(false);
 
-            assertThatExceptionOfType(DecisionLogException.class).isThrownBy(() -> log.recordIn(initiator, commit));
-            initiator.rollback();
             assertThatExceptionOfType(SQLException.class).isThrownBy(() -> log.commitIn(initiator, commit));
             initiator.rollback();
 

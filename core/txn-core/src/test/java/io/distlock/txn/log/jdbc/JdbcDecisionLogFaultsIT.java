@@ -81,7 +81,7 @@ class JdbcDecisionLogFaultsIT {
         try (Connection initiator = dataSource.getConnection()) {
             initiator.setAutoCommit(false);
             assertThatExceptionOfType(CommitRefusedException.class)
-                    .isThrownBy(() -> coordinator.recordIn(initiator, commit));
+                    .isThrownBy(() -> coordinator.commitIn(initiator, commit));
             initiator.rollback();
         }
         assertThat(await(coordinator.commit(commit))).isEqualTo(new CommitResult.Fenced());
@@ -112,7 +112,7 @@ class JdbcDecisionLogFaultsIT {
         DecisionRecord commit = Records.commit(Records.transaction(incarnation, 1));
         try (Connection initiator = dataSource.getConnection()) {
             initiator.setAutoCommit(false);
-            coordinator.recordIn(initiator, commit);
+            Records.insertWithoutCommit(coordinator, initiator, commit);
             String now = SqlDialect.of(initiator).now();
             eventually().until(() -> query(
                             "SELECT COUNT(*) FROM distlock_txn_lease WHERE incarnation = '%s' AND lease_until < %s"

@@ -136,7 +136,7 @@ class JdbcDecisionLogTests {
         DecisionRecord commit = Records.commit(Records.transaction(await(log.incarnation()), 1));
         try (Connection initiator = impatient.getConnection()) {
             initiator.setAutoCommit(false);
-            log.recordIn(initiator, commit);
+            Records.insertWithoutCommit(log, initiator, commit);
 
             awaitUnknown(log.fence(commit.transaction().incarnation()), "Timeout trying to lock");
 

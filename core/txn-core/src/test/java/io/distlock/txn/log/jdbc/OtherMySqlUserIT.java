@@ -30,7 +30,7 @@ class OtherMySqlUserIT extends InitiatorTests {
         JdbcDecisionLogOptions options = PATIENT.withRideTimeout(Duration.ofSeconds(1));
         end();
         open(options, new StatementSource(options));
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         try (JdbcDecisionLog other = JdbcDecisionLog.create(otherUser(), "other", options)) {
             awaitWarningOfABlockedFence(other);

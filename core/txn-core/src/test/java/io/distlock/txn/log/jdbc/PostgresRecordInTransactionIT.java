@@ -87,7 +87,7 @@ class PostgresRecordInTransactionIT extends InitiatorTests {
                 return "";
             }
         }));
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         await(recoverer.fence(incarnation.id()));
         List<DecisionRecord> listed = Records.decisions(recoverer, incarnation.id());
@@ -101,7 +101,7 @@ class PostgresRecordInTransactionIT extends InitiatorTests {
     void serverFlushesAndWatchesATransactionThatDecides() throws SQLException {
         SharedDatabase.query(initiator, "SELECT set_config('synchronous_commit', 'off', false)");
 
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         assertThat(SharedDatabase.query(initiator, "SHOW synchronous_commit")).isEqualTo("on");
         assertThat(SharedDatabase.query(initiator, "SHOW lock_timeout")).isEqualTo("300ms");

@@ -33,14 +33,14 @@ class RecordInTransactionIT extends InitiatorTests {
         counting.reset();
         long selects = selectsOnMySql();
 
-        coordinator.recordIn(counting.around(initiator), commit);
+        Records.insertWithoutCommit(coordinator, counting.around(initiator), commit);
 
         assertThat(selectsOnMySql()).isEqualTo(selects);
         assertThat(counting.statements()).isEqualTo(1);
         assertThat(counting.commits()).isZero();
         assertThat(await(recoverer.read(commit.transaction()))).isEmpty();
         initiator.commit();
-        coordinator.settled(commit.transaction());
+
         assertThat(isWorkDone()).isTrue();
         assertThat(await(recoverer.abort(Records.abort(commit.transaction()))))
                 .isEqualTo(new Resolution.Recorded(commit));
@@ -63,7 +63,7 @@ class RecordInTransactionIT extends InitiatorTests {
         selectAnotherSchema();
 
         assertThatExceptionOfType(CommitRefusedException.class)
-                .isThrownBy(() -> coordinator.recordIn(initiator, commit))
+                .isThrownBy(() -> coordinator.commitIn(initiator, commit))
                 .satisfies(refusal -> assertThat(refusal.standing()).contains(abort));
     }
 
@@ -140,7 +140,7 @@ class RecordInTransactionIT extends InitiatorTests {
         await(recoverer.fence(incarnation.id()));
 
         assertThatExceptionOfType(CommitRefusedException.class)
-                .isThrownBy(() -> coordinator.recordIn(initiator, commit))
+                .isThrownBy(() -> coordinator.commitIn(initiator, commit))
                 .withMessageContaining("fenced")
                 .satisfies(refusal -> assertThat(refusal.standing()).isEmpty());
 
@@ -154,7 +154,7 @@ class RecordInTransactionIT extends InitiatorTests {
         await(recoverer.abort(abort));
 
         assertThatExceptionOfType(CommitRefusedException.class)
-                .isThrownBy(() -> coordinator.recordIn(initiator, commit))
+                .isThrownBy(() -> coordinator.commitIn(initiator, commit))
                 .withMessageContaining("ABORT is already recorded")
                 .satisfies(refusal -> assertThat(refusal.standing()).contains(abort));
 
@@ -164,11 +164,11 @@ class RecordInTransactionIT extends InitiatorTests {
 
     @Test
     void secondTransactionForOneDecisionIsRefused() throws SQLException {
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
         initiator.commit();
 
         assertThatExceptionOfType(CommitRefusedException.class)
-                .isThrownBy(() -> coordinator.recordIn(initiator, commit))
+                .isThrownBy(() -> coordinator.commitIn(initiator, commit))
                 .satisfies(refusal -> assertThat(refusal.standing()).contains(commit));
 
         initiator.rollback();
@@ -176,7 +176,7 @@ class RecordInTransactionIT extends InitiatorTests {
 
     @Test
     void abortWaitsForCommitThatIsNotDurableYet() throws SQLException {
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         awaitUnknown(recoverer.abort(Records.abort(commit.transaction())), SharedDatabase.lockTimeout());
 
@@ -187,7 +187,7 @@ class RecordInTransactionIT extends InitiatorTests {
 
     @Test
     void fenceWaitsForCommitThatIsNotDurableYet() throws SQLException {
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         awaitUnknown(recoverer.fence(incarnation.id()), SharedDatabase.lockTimeout());
         assertThat(Records.alive(recoverer, incarnation.id())).contains(true);
@@ -203,7 +203,7 @@ class RecordInTransactionIT extends InitiatorTests {
         open(
                 PATIENT.withRideTimeout(Duration.ofSeconds(1)),
                 new StatementSource(PATIENT.withRideTimeout(Duration.ofSeconds(1))));
-        coordinator.recordIn(initiator, commit);
+        Records.insertWithoutCommit(coordinator, initiator, commit);
 
         Awaitility.await()
                 .atMost(TestTimeout.LIMIT)
@@ -222,7 +222,7 @@ class RecordInTransactionIT extends InitiatorTests {
         reopenWithShortRideTimeout();
         await(recoverer.abort(Records.abort(commit.transaction())));
 
-        assertThatThrownBy(() -> coordinator.recordIn(initiator, commit)).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> coordinator.commitIn(initiator, commit)).isInstanceOf(RuntimeException.class);
 
         awaitFence();
         assertThat(isWorkDone()).isFalse();
@@ -233,7 +233,7 @@ class RecordInTransactionIT extends InitiatorTests {
         await(recoverer.fence(incarnation.id()));
 
         assertThatExceptionOfType(CommitRefusedException.class)
-                .isThrownBy(() -> coordinator.recordIn(initiator, commit));
+                .isThrownBy(() -> coordinator.commitIn(initiator, commit));
 
         assertThat(await(recoverer.retire(incarnation.id()))).isTrue();
         assertThat(initiator.getAutoCommit()).isFalse();
@@ -259,7 +259,7 @@ class RecordInTransactionIT extends InitiatorTests {
         reopenWithShortRideTimeout();
         coordinator.commitIn(initiator, commit);
 
-        coordinator.recordIn(initiator, Records.commit(Records.transaction(incarnation, 2)));
+        Records.insertWithoutCommit(coordinator, initiator, Records.commit(Records.transaction(incarnation, 2)));
 
         awaitFence();
         assertThatThrownBy(initiator::commit).isInstanceOf(SQLException.class);
@@ -292,16 +292,12 @@ class RecordInTransactionIT extends InitiatorTests {
     }
 
     @Test
-    void decisionStaysUntilTheEndOfTheTransactionIsTold() throws SQLException {
+    void decisionCanBeCollectedAfterItsCommit() throws SQLException {
         TransactionId transaction = commit.transaction();
-        coordinator.recordIn(initiator, commit);
-        initiator.commit();
+        coordinator.commitIn(initiator, commit);
 
         await(coordinator.collect(List.of(transaction)));
-        assertThat(await(recoverer.read(transaction))).contains(commit);
 
-        coordinator.settled(transaction);
-        await(coordinator.collect(List.of(transaction)));
         assertThat(await(recoverer.read(transaction))).isEmpty();
     }
 
@@ -310,7 +306,7 @@ class RecordInTransactionIT extends InitiatorTests {
         initiator.rollback();
         initiator.setAutoCommit(true);
 
-        assertThatThrownBy(() -> coordinator.recordIn(initiator, commit)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> coordinator.commitIn(initiator, commit)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -325,7 +321,7 @@ class RecordInTransactionIT extends InitiatorTests {
                 JdbcDecisionLog reader =
                         JdbcDecisionLog.create(new OneConnection(pooled).dataSource(), "reader", PATIENT)) {
             pooled.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-            coordinator.recordIn(initiator, commit);
+            Records.insertWithoutCommit(coordinator, initiator, commit);
 
             assertThat(await(reader.read(commit.transaction()))).isEmpty();
             assertThat(Records.decisions(reader, incarnation.id())).isEmpty();

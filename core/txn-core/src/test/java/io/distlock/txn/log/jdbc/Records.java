@@ -1,5 +1,6 @@
 package io.distlock.txn.log.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distlock.devservers.TestTimeout;
@@ -10,6 +11,8 @@ import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.Incarnation;
 import io.distlock.txn.spi.Owner;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +44,12 @@ final class Records {
 
     static DecisionRecord abort(TransactionId transaction) {
         return DecisionRecord.abort(transaction, "test", NOW);
+    }
+
+    /** Leaves the state of an initiator that is paused between its decision and its commit. */
+    static void insertWithoutCommit(JdbcDecisionLog log, Connection initiator, DecisionRecord commit)
+            throws SQLException {
+        assertThat(log.decisions().ride(initiator, commit)).isEmpty();
     }
 
     static List<DecisionRecord> decisions(DecisionLog log, String incarnation) {

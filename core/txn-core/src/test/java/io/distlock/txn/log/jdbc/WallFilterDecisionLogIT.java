@@ -72,7 +72,7 @@ class WallFilterDecisionLogIT {
         try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
             TransactionMark.set(connection).require(connection);
-            log.recordIn(connection, first);
+            Records.insertWithoutCommit(log, connection, first);
 
             awaitUnknown(log.fence(incarnation.id()), SharedDatabase.lockTimeout());
             log.commitIn(connection, second);
@@ -87,7 +87,8 @@ class WallFilterDecisionLogIT {
         try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
             TransactionMark mark = TransactionMark.set(connection);
-            log.recordIn(connection, Records.commit(Records.transaction(await(log.incarnation()), 1)));
+            Records.insertWithoutCommit(
+                    log, connection, Records.commit(Records.transaction(await(log.incarnation()), 1)));
 
             if (DatabaseServer.isPostgres()) {
                 assertThat(SharedDatabase.query(

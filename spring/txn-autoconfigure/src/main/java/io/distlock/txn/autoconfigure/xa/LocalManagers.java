@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.txn.autoconfigure.database.ManagerDataSource;
+import io.distlock.txn.autoconfigure.manager.GlobalTransactionManager;
 import io.distlock.txn.autoconfigure.manager.JoinedResource;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class LocalManagers implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof PlatformTransactionManager manager
+                && !(bean instanceof GlobalTransactionManager)
                 && bean instanceof ConfigurableTransactionManager configurable) {
             ManagerDataSource.of(manager)
                     .ifPresent(dataSource -> configurable.addListener(new Listener(name, dataSource)));

@@ -68,6 +68,7 @@ class CallCompletionTests {
     private CompletableFuture<Integer> callbackAfter(Vote vote) {
         logger.setLevel(Level.WARN);
         when(participants.participants()).thenReturn(Set.of("messages"));
+        when(participants.knows("messages")).thenReturn(true);
         when(participants.prepare(any())).thenReturn(CompletableFuture.completedFuture(vote));
         BranchId branch = new BranchId(new TransactionId("00000000000000a1", "00000000000000b1", 1), "1.7", "stock");
         SubordinateTransaction call =

@@ -157,7 +157,7 @@ class JoinedManagersTests {
     @Test
     void finalTemplateMethodFailsOnlyDistributedTransactionsWithoutAListOfServices() {
         service.withPropertyValues("distlock.txn.services=")
-                .withBean("closed", FinalCommit.class, () -> new FinalCommit(database()))
+                .withBean("closedManager", FinalCommit.class, () -> new FinalCommit(database()))
                 .run(context -> {
                     template(context, "closed").executeWithoutResult(status -> {});
 

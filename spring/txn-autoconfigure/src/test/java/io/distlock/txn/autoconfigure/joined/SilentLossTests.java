@@ -41,7 +41,7 @@ class SilentLossTests {
     void annotatedMethodWithNothingToCoordinateWarns(CapturedOutput output) {
         runner.withBean(Orders.class).withPropertyValues(NO_SERVICES).run(context -> assertThat(output)
                 .containsOnlyOnce(TransactionProblem.NOTHING_TO_COORDINATE.tag())
-                .contains("integration: local transactions; services: none"));
+                .contains("integration: joined connections; services: none"));
     }
 
     @Test

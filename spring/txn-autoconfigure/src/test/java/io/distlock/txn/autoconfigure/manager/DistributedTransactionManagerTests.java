@@ -73,16 +73,17 @@ class DistributedTransactionManagerTests {
     }
 
     @Test
-    void entityManagerOutsideOfALocalTransactionCausesARollback() {
+    void entityManagerThatDoesNotJoinJtaCausesARollback() {
         EntityManager target = mock(EntityManager.class);
         EntityManagerFactory factory = mock(EntityManagerFactory.class);
         when(factory.createEntityManager()).thenReturn(target);
         EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(factory);
 
-        runner.run(context -> assertThatExceptionOfType(UnexpectedRollbackException.class)
-                .isThrownBy(() ->
-                        distributed(context, TransactionDefinition.PROPAGATION_REQUIRED, () -> shared.persist("order")))
-                .withMessageContaining(TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.tag()));
+        runner.withPropertyValues("distlock.txn.xa.enabled=true")
+                .run(context -> assertThatExceptionOfType(UnexpectedRollbackException.class)
+                        .isThrownBy(() -> distributed(
+                                context, TransactionDefinition.PROPAGATION_REQUIRED, () -> shared.persist("order")))
+                        .withMessageContaining(TransactionProblem.ENTITY_MANAGER_OUTSIDE_TRANSACTION.tag()));
     }
 
     @Test

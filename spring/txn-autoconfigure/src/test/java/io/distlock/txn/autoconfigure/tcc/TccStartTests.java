@@ -157,12 +157,8 @@ class TccStartTests {
                 .run(context -> {
                     for (int i = 0; i < 2; i++) {
                         context.getBean(TransactionOperations.class).executeWithoutResult(status -> {
-                            try {
-                                context.getBean(SpringTransactionCoordinator.class)
-                                        .execute(TransactionOptions.of("inner"), () -> "");
-                            } catch (Exception e) {
-                                throw new IllegalStateException(e);
-                            }
+                            context.getBean(SpringTransactionCoordinator.class)
+                                    .run(TransactionOptions.of("inner"), () -> {});
                         });
                     }
 

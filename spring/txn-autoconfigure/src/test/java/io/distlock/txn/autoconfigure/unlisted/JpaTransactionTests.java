@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -185,7 +186,8 @@ class JpaTransactionTests {
             try {
                 bookings.book("a");
 
-                JdbcConnectionPool pool = application.getBean(JdbcConnectionPool.class);
+                JdbcConnectionPool pool =
+                        (JdbcConnectionPool) AopProxyUtils.getSingletonTarget(application.getBean(DataSource.class));
                 // the log has one now and then
                 Awaitility.await().atMost(TestTimeout.LIMIT).until(() -> pool.getActiveConnections() == 0);
                 assertThat(bookings.findsWhatItHasSaved("b")).isTrue();

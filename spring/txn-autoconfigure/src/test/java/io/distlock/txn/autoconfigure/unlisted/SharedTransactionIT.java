@@ -20,6 +20,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.TransactionRequiredException;
 import jakarta.persistence.Version;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -151,7 +152,7 @@ class SharedTransactionIT {
         run(bank -> {
             bank.distributed(() -> {
                 bank.read("jpa", () -> bank.account().balance = 0);
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
+                bank.write("jpa", () -> bank.entities.createQuery(ADD_TEN).executeUpdate());
             });
 
             assertThat(balances()).containsExactly(110);
@@ -168,12 +169,13 @@ class SharedTransactionIT {
                     bank.distributed(() -> {
                         bank.read("jpa");
                         bank.account().balance = 3;
-                        (isNative ? bank.entities.createNativeQuery(ADD_TEN) : bank.entities.createQuery(ADD_TEN))
-                                .executeUpdate();
-                        if (clears) {
-                            bank.entities.clear();
-                        }
-                        bank.write("jpa", () -> {});
+                        bank.write("jpa", () -> {
+                            (isNative ? bank.entities.createNativeQuery(ADD_TEN) : bank.entities.createQuery(ADD_TEN))
+                                    .executeUpdate();
+                            if (clears) {
+                                bank.entities.clear();
+                            }
+                        });
                     });
 
                     assertThat(balances())
@@ -196,10 +198,7 @@ class SharedTransactionIT {
             bank.distributed(() -> {
                 bank.read("jpa");
                 bank.entities.persist(new Account(2));
-                List<?> ids = bank.entities
-                        .createNativeQuery("SELECT id FROM account")
-                        .getResultList();
-                assertThat(ids).hasSize(1);
+                bank.read("jpa", () -> assertThat(bank.accounts()).hasSize(1));
                 bank.write("jpa", () -> {});
             });
 
@@ -232,7 +231,7 @@ class SharedTransactionIT {
 
             bank.distributed(() -> {
                 bank.read("jpa", () -> bank.entities.find(Card.class, 1).spare = new Card());
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
+                bank.write("jpa", () -> bank.entities.createQuery(ADD_TEN).executeUpdate());
             });
 
             assertThat(bank.jdbc.queryForList("SELECT id FROM card")).hasSize(1);
@@ -241,14 +240,18 @@ class SharedTransactionIT {
     }
 
     @Test
-    void bulkUpdateInAReadOnlyMethodDoesNotFlush() {
+    void bulkUpdateNeedsAWritingMethodAsInPlainSpring() {
         run(bank -> {
-            bank.distributed(() -> bank.read("jpa", () -> {
-                bank.account().balance = 0;
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
-            }));
+            Runnable update = () -> bank.entities.createQuery(ADD_TEN).executeUpdate();
 
-            assertThat(balances()).containsExactly(110);
+            assertThatException().isThrownBy(() -> bank.distributed(() -> bank.read("jpa", update)));
+            assertThatExceptionOfType(TransactionRequiredException.class)
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jpa");
+                        update.run();
+                    }));
+
+            assertThat(balances()).containsExactly(100);
         });
     }
 
@@ -272,25 +275,12 @@ class SharedTransactionIT {
     }
 
     @Test
-    void changeInAReadOnlyMethodIsNotFlushedByALaterWritingOne() {
-        run(bank -> {
-            bank.distributed(() -> {
-                bank.read("jpa", () -> bank.account().balance = 4);
-                bank.entities.createNativeQuery(ADD_TEN).executeUpdate();
-                bank.write("jpa", () -> {});
-            });
-
-            assertThat(balances()).containsExactly(110);
-        });
-    }
-
-    @Test
     void writesOutsideMethodsKeepTheirEffectAcrossQueries() {
         run(bank -> {
             bank.distributed(() -> {
                 bank.read("jpa");
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
-                bank.account().balance = 0;
+                bank.add(10);
+                bank.account().balance += 1;
                 bank.accounts();
             });
             bank.distributed(() -> {
@@ -302,7 +292,7 @@ class SharedTransactionIT {
                 opened.balance = 7;
             });
 
-            assertThat(balances()).containsExactly(110, 7);
+            assertThat(balances()).containsExactly(111, 7);
         });
     }
 
@@ -447,8 +437,8 @@ class SharedTransactionIT {
             nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
             Runnable work = () -> nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
 
-            assertThatThrownBy(work::run).hasMessageContaining("Pre-bound JDBC Connection");
-            assertThatThrownBy(() -> bank.distributed(work)).hasMessageContaining("Pre-bound JDBC Connection");
+            assertThatThrownBy(work::run).hasStackTraceContaining("Already value");
+            assertThatThrownBy(() -> bank.distributed(work)).hasStackTraceContaining("Already value");
         });
     }
 

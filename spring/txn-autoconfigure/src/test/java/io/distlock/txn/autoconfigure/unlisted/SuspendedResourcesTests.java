@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
@@ -67,8 +68,11 @@ class SuspendedResourcesTests {
 
             work.distributed(() -> {
                 holder.set(Holder.inUse());
-                work.local(() -> work.insert("a"));
-                assertThat(holder.get().isBound()).isFalse();
+                work.local(() -> {
+                    assertThat(holder.get().isBound()).isFalse();
+                    work.insert("a");
+                });
+                assertThat(holder.get().isBound()).isTrue();
             });
 
             assertThat(holder.get().calls).containsExactly("suspend", "resume", "afterCommit", "afterCompletion");
@@ -135,7 +139,9 @@ class SuspendedResourcesTests {
                         .isNotNull()
                         .isSameAs(before);
                 assertThat(work.seen()).isEmpty();
-                assertThat(pool.getActiveConnections()).isOne();
+                assertThat(pool.getActiveConnections())
+                        .as("no second connection")
+                        .isLessThan(2);
                 return "";
             }));
 
@@ -153,8 +159,8 @@ class SuspendedResourcesTests {
         runner.run(context -> {
             LocalWork work = new LocalWork(context);
             work.createTable();
-            behaviour.check(work, context.getBean(Application.class).manager, (JdbcConnectionPool)
-                    context.getBean(DataSource.class));
+            behaviour.check(work, context.getBean(PoolWithoutConnection.class), (JdbcConnectionPool)
+                    AopProxyUtils.getSingletonTarget(context.getBean(DataSource.class)));
             assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
             assertThat(TransactionSynchronizationManager.isSynchronizationActive())
                     .isFalse();
@@ -222,7 +228,7 @@ class SuspendedResourcesTests {
     }
 
     /** Cannot always begin. */
-    static final class PoolWithoutConnection extends JdbcTransactionManager {
+    static class PoolWithoutConnection extends JdbcTransactionManager {
 
         private static final long serialVersionUID = 1L;
 
@@ -244,8 +250,6 @@ class SuspendedResourcesTests {
     @Configuration(proxyBeanMethods = false)
     static class Application {
 
-        private PoolWithoutConnection manager;
-
         @Bean
         DataSource dataSource(Environment environment) {
             return JdbcConnectionPool.create(environment.getRequiredProperty("test.database"), "sa", "");
@@ -253,8 +257,7 @@ class SuspendedResourcesTests {
 
         @Bean
         PoolWithoutConnection transactionManager(DataSource pool) {
-            manager = new PoolWithoutConnection(pool);
-            return manager;
+            return new PoolWithoutConnection(pool);
         }
     }
 }
