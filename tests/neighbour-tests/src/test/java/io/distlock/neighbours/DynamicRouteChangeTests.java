@@ -63,10 +63,11 @@ class DynamicRouteChangeTests {
     }
 
     @Test
-    void loadBalancedGroupIsOneRoute() {
-        writeTo("cluster", "cluster", "cluster");
+    void writesToSeveralMembersOfAGroupAreRejected() {
+        assertThatThrownBy(() -> writeTo("cluster", "cluster", "cluster"))
+                .hasMessageContaining(JoinedProblem.PREPARE_WITHOUT_SERVICES.tag());
 
-        assertThat(List.of(rows("cluster_1"), rows("cluster_2"))).containsExactlyInAnyOrder(0, 3);
+        assertThat(List.of(rows("cluster_1"), rows("cluster_2"))).containsOnly(0);
     }
 
     private void writeTo(String... routes) {

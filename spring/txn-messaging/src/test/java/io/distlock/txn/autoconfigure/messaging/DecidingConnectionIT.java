@@ -6,18 +6,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
-import io.distlock.txn.tcc.Cancel;
-import io.distlock.txn.tcc.TccParticipant;
-import io.distlock.txn.tcc.Try;
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -269,26 +270,27 @@ class DecidingConnectionIT {
                 });
     }
 
+    /** The steps of TCC participants commit through the application's manager, which can release the connection. */
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void managerThatHidesACancelledWaitOfAStepIsReported(CapturedOutput output) {
-        instance(UNLISTED)
-                .withPropertyValues("distlock.txn.recovery.interval=1h")
-                .withUserConfiguration(JpaThatReleasesItsConnection.class, Voucher.class)
-                .run(context -> {
-                    FutureTask<Boolean> purchase = new FutureTask<>(() -> {
-                        inTransaction(
-                                context, () -> context.getBean(Voucher.class).redeem("a"));
-                        return true;
-                    });
-                    String tag = DatabaseProblem.CONNECTION_RELEASED_EARLY.tag();
+    void connectionThatIsReleasedDuringACommitIsReportedOnlyWithAStandby(CapturedOutput output) throws SQLException {
+        Connection released = database.dataSource().getConnection();
+        released.close();
+        Runnable commit = () -> new ReplicationCheck("jpa", database.dataSource(), Problems.withDefaults())
+                .of(released)
+                .afterCommit();
 
-                    withoutStandby(
-                            purchase, () -> purchase.isDone() || output.getAll().contains(tag), () -> assertThat(output)
-                                    .contains(tag, "hibernate.connection.handling_mode"));
+        commit.run();
+        assertThat(output).doesNotContain(DatabaseProblem.CONNECTION_RELEASED_EARLY.tag());
 
-                    await().atMost(TestTimeout.LIMIT).until(purchase::isDone);
-                });
+        try {
+            requireStandby("absent");
+            commit.run();
+        } finally {
+            requireStandby("");
+        }
+        assertThat(output)
+                .contains(DatabaseProblem.CONNECTION_RELEASED_EARLY.tag(), "hibernate.connection.handling_mode");
     }
 
     private static FutureTask<Boolean> purchaseWith(RecordingParticipant stock, ApplicationContext context) {
@@ -425,16 +427,6 @@ class DecidingConnectionIT {
         JpaTransactionManager transactionManager(EntityManagerFactory factory) {
             return new JpaTransactionManager(factory);
         }
-    }
-
-    @TccParticipant(name = "voucher")
-    static class Voucher {
-
-        @Try(compensating = true)
-        public void redeem(String code) {}
-
-        @Cancel
-        public void restore(String code) {}
     }
 
     private static final class Broker implements MessageBroker<KafkaMessage> {
