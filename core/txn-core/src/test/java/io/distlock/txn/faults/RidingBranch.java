@@ -2,7 +2,6 @@ package io.distlock.txn.faults;
 
 import io.distlock.txn.log.jdbc.CommitRefusedException;
 import io.distlock.txn.log.jdbc.JdbcDecisionLog;
-import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.DecisionRecord;
 import io.distlock.txn.spi.LocalBranch;
 import java.sql.Connection;
@@ -25,11 +24,6 @@ final class RidingBranch implements LocalBranch {
     }
 
     @Override
-    public boolean canCarryDecisionsOf(DecisionLog other) {
-        return other == log;
-    }
-
-    @Override
     public LocalResult commit() {
         throw new UnsupportedOperationException("Here there is always another branch");
     }
@@ -37,15 +31,10 @@ final class RidingBranch implements LocalBranch {
     @Override
     public LocalResult commitWith(DecisionRecord decision) {
         try {
-            log.recordIn(connection, decision);
-        } catch (CommitRefusedException e) {
-            rollback();
-            return new LocalResult.RolledBack(e);
-        }
-        try {
-            connection.commit();
-            log.settled(decision.transaction());
+            log.commitIn(connection, decision);
             return new LocalResult.Committed();
+        } catch (CommitRefusedException e) {
+            return new LocalResult.RolledBack(e);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

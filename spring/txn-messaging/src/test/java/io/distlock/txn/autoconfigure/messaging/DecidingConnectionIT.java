@@ -6,16 +6,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.Problems;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
-import io.distlock.diagnostics.catalog.LocalProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.RecordingParticipant;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
+import io.distlock.txn.autoconfigure.database.ReplicationCheck;
 import io.distlock.txn.messaging.KafkaMessage;
 import io.distlock.txn.messaging.StoredMessage;
 import io.distlock.txn.messaging.TransactionalMessages;
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +53,7 @@ import org.springframework.transaction.support.TransactionOperations;
 /** Messages and participants follow the outcome, whatever has happened to the connection whose commit decides it. */
 class DecidingConnectionIT {
 
-    private static final String LOCAL = "distlock.txn.xa.enabled=false";
+    private static final String UNLISTED = "distlock.txn.xa.enabled=false";
     private static final String WAITING_FOR_STANDBY = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
 
     private static DatabaseServer server;
@@ -69,12 +72,12 @@ class DecidingConnectionIT {
     }
 
     static Stream<String> modes() {
-        return Stream.of(LOCAL, "distlock.txn.xa.enabled=true", "distlock.txn.services=orders");
+        return Stream.of(UNLISTED, "distlock.txn.xa.enabled=true", "distlock.txn.services=orders");
     }
 
     @Test
     void messageIsNotSentAfterARollbackIfTheWorkHasRestoredAutoCommit() {
-        instance(LOCAL).run(context -> {
+        instance(UNLISTED).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             ConnectionCallback<Boolean> legacyCleanUp = connection -> {
                 connection.rollback();
@@ -93,9 +96,8 @@ class DecidingConnectionIT {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void messageIsSentIfTheManagerDoesNotExposeItsConnection(CapturedOutput output) {
-        instance(LOCAL)
+    void messageIsSentIfTheManagerDoesNotExposeItsConnection() {
+        instance(UNLISTED)
                 .withPropertyValues("spring.datasource.hikari.auto-commit=false")
                 .withUserConfiguration(JpaWithoutDialect.class)
                 .run(context -> {
@@ -106,7 +108,6 @@ class DecidingConnectionIT {
 
                     assertThat(purchases()).containsExactly("committed");
                     assertSent("committed");
-                    assertThat(output).contains(LocalProblem.HIDDEN_CONNECTION.tag());
                 });
     }
 
@@ -196,7 +197,7 @@ class DecidingConnectionIT {
 
     @Test
     void messageIsNotSentIfTheWorkHasRestoredAutoCommitOnTheDriversConnection() {
-        instance(LOCAL).run(context -> {
+        instance(UNLISTED).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
             ConnectionCallback<Boolean> legacyCleanUp = connection -> {
                 PgConnection driver = connection.unwrap(PgConnection.class);
@@ -251,21 +252,45 @@ class DecidingConnectionIT {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void managerThatHidesACancelledWaitIsReported(CapturedOutput output) {
+    void managerThatReleasesItsConnectionCannotHideACancelledWaitOfTheDecision() {
         RecordingParticipant stock = new RecordingParticipant("stock");
-        instance(LOCAL)
+        instance(UNLISTED)
                 .withPropertyValues("distlock.txn.recovery.interval=1h")
                 .withUserConfiguration(JpaThatReleasesItsConnection.class)
                 .withBean(RecordingParticipant.class, () -> stock)
                 .run(context -> {
                     FutureTask<Boolean> purchase = purchaseWith(stock, context);
+                    Callable<Boolean> hasReacted =
+                            () -> purchase.isDone() || (!purchases().isEmpty() && isWaitingForStandby());
 
-                    withoutStandby(purchase, purchase::isDone, () -> assertThat(output)
-                            .contains(
-                                    DatabaseProblem.CONNECTION_RELEASED_EARLY.tag(),
-                                    "hibernate.connection.handling_mode"));
+                    withoutStandby(
+                            purchase, hasReacted, () -> assertThat(stock.calls).containsExactly("prepare"));
+
+                    await().atMost(TestTimeout.LIMIT).until(() -> stock.calls.contains("commit"));
                 });
+    }
+
+    /** The steps of TCC participants commit through the application's manager, which can release the connection. */
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void connectionThatIsReleasedDuringACommitIsReportedOnlyWithAStandby(CapturedOutput output) throws SQLException {
+        Connection released = database.dataSource().getConnection();
+        released.close();
+        Runnable commit = () -> new ReplicationCheck("jpa", database.dataSource(), Problems.withDefaults())
+                .of(released)
+                .afterCommit();
+
+        commit.run();
+        assertThat(output).doesNotContain(DatabaseProblem.CONNECTION_RELEASED_EARLY.tag());
+
+        try {
+            requireStandby("absent");
+            commit.run();
+        } finally {
+            requireStandby("");
+        }
+        assertThat(output)
+                .contains(DatabaseProblem.CONNECTION_RELEASED_EARLY.tag(), "hibernate.connection.handling_mode");
     }
 
     private static FutureTask<Boolean> purchaseWith(RecordingParticipant stock, ApplicationContext context) {

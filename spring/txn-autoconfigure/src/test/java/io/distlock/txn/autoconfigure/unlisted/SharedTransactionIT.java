@@ -1,18 +1,18 @@
-package io.distlock.txn.autoconfigure.local;
+package io.distlock.txn.autoconfigure.unlisted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.devservers.TestTimeout;
-import io.distlock.diagnostics.catalog.LocalProblem;
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.ServiceDatabase;
-import io.distlock.txn.autoconfigure.VisibleWarnings;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -20,6 +20,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.TransactionRequiredException;
 import jakarta.persistence.Version;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -29,11 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -46,14 +44,12 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The local transaction stays open between the methods that use it. No write in it is lost or committed early, whichever code makes it. */
-@ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
+/** The branch stays open between the methods that use it. No write in it is lost or committed early, whichever code makes it. */
 class SharedTransactionIT {
 
     private static final String NO_BEAN = "no bean";
@@ -113,28 +109,30 @@ class SharedTransactionIT {
     }
 
     @Test
-    void writeThatTheDatabaseDiscardsAfterAnIgnoredErrorIsReported(CapturedOutput output) {
-        run(bank -> {
-            bank.distributed(() -> {
-                bank.read("jdbc");
-                bank.add(1);
-                assertThatExceptionOfType(DuplicateKeyException.class)
-                        .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
-            });
-
-            assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
-        });
+    void writeThatTheDatabaseDiscardsAfterAnIgnoredErrorFailsTheCommit() {
+        run(bank -> assertThatExceptionOfType(TransactionRolledBackException.class)
+                .isThrownBy(() -> bank.distributed(() -> {
+                    bank.read("jdbc");
+                    bank.add(1);
+                    assertThatExceptionOfType(DuplicateKeyException.class)
+                            .isThrownBy(() -> bank.jdbc.update("INSERT INTO account VALUES (1, 0, 0)"));
+                }))
+                .withMessageContaining(JoinedProblem.FAILED_STATEMENT.tag()));
     }
 
     @Test
-    void lostConnectionOfAReadOnlyMethodOnlyWarns(CapturedOutput output) {
-        run(bank -> bank.distributed(() -> {
-            bank.read("jdbc");
-            Integer session = bank.jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
-            database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
-        }));
+    void lostConnectionDoesNotReportASuccess() {
+        run(bank -> {
+            assertThatException()
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jdbc");
+                        bank.add(1);
+                        Integer session = bank.jdbc.queryForObject("SELECT pg_backend_pid()", Integer.class);
+                        database.jdbc().execute("SELECT pg_terminate_backend(%d, 60000)".formatted(session));
+                    }));
 
-        assertThat(output).contains(LocalProblem.ENDED_EARLY.tag());
+            assertThat(balances()).containsExactly(100);
+        });
     }
 
     @Test
@@ -150,19 +148,14 @@ class SharedTransactionIT {
     }
 
     @Test
-    void entityOfAReadOnlyMethodIsNotStoredAndItsChangeIsReported(CapturedOutput output) {
+    void changeInsideAReadOnlyMethodIsNotStored() {
         run(bank -> {
-            bank.distributed(() -> bank.read("jpa"));
-            assertThat(output).doesNotContain(LocalProblem.UNSAVED_ENTITY.tag());
-
             bank.distributed(() -> {
-                bank.read("jpa");
-                bank.account().balance = 0;
-                bank.entities.createQuery("FROM account").getResultList();
+                bank.read("jpa", () -> bank.account().balance = 0);
+                bank.write("jpa", () -> bank.entities.createQuery(ADD_TEN).executeUpdate());
             });
 
-            assertThat(balances()).containsExactly(100);
-            assertThat(output).contains(LocalProblem.UNSAVED_ENTITY.tag());
+            assertThat(balances()).containsExactly(110);
         });
     }
 
@@ -176,12 +169,13 @@ class SharedTransactionIT {
                     bank.distributed(() -> {
                         bank.read("jpa");
                         bank.account().balance = 3;
-                        (isNative ? bank.entities.createNativeQuery(ADD_TEN) : bank.entities.createQuery(ADD_TEN))
-                                .executeUpdate();
-                        if (clears) {
-                            bank.entities.clear();
-                        }
-                        bank.write("jpa", () -> {});
+                        bank.write("jpa", () -> {
+                            (isNative ? bank.entities.createNativeQuery(ADD_TEN) : bank.entities.createQuery(ADD_TEN))
+                                    .executeUpdate();
+                            if (clears) {
+                                bank.entities.clear();
+                            }
+                        });
                     });
 
                     assertThat(balances())
@@ -204,10 +198,7 @@ class SharedTransactionIT {
             bank.distributed(() -> {
                 bank.read("jpa");
                 bank.entities.persist(new Account(2));
-                List<?> ids = bank.entities
-                        .createNativeQuery("SELECT id FROM account")
-                        .getResultList();
-                assertThat(ids).hasSize(1);
+                bank.read("jpa", () -> assertThat(bank.accounts()).hasSize(1));
                 bank.write("jpa", () -> {});
             });
 
@@ -240,7 +231,7 @@ class SharedTransactionIT {
 
             bank.distributed(() -> {
                 bank.read("jpa", () -> bank.entities.find(Card.class, 1).spare = new Card());
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
+                bank.write("jpa", () -> bank.entities.createQuery(ADD_TEN).executeUpdate());
             });
 
             assertThat(bank.jdbc.queryForList("SELECT id FROM card")).hasSize(1);
@@ -249,14 +240,18 @@ class SharedTransactionIT {
     }
 
     @Test
-    void bulkUpdateInAReadOnlyMethodDoesNotFlush() {
+    void bulkUpdateNeedsAWritingMethodAsInPlainSpring() {
         run(bank -> {
-            bank.distributed(() -> bank.read("jpa", () -> {
-                bank.account().balance = 0;
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
-            }));
+            Runnable update = () -> bank.entities.createQuery(ADD_TEN).executeUpdate();
 
-            assertThat(balances()).containsExactly(110);
+            assertThatException().isThrownBy(() -> bank.distributed(() -> bank.read("jpa", update)));
+            assertThatExceptionOfType(TransactionRequiredException.class)
+                    .isThrownBy(() -> bank.distributed(() -> {
+                        bank.read("jpa");
+                        update.run();
+                    }));
+
+            assertThat(balances()).containsExactly(100);
         });
     }
 
@@ -280,34 +275,12 @@ class SharedTransactionIT {
     }
 
     @Test
-    void flushAfterANativeQueryIsReported(CapturedOutput output) {
-        run(bank -> {
-            Runnable query = () ->
-                    bank.entities.createNativeQuery("SELECT id FROM account").getResultList();
-
-            bank.distributed(() -> {
-                bank.read("jpa", query);
-                bank.account().balance = 3;
-                bank.write("jpa", query);
-            });
-            assertThat(output).doesNotContain(LocalProblem.LATE_FLUSH.tag());
-
-            bank.distributed(() -> {
-                bank.read("jpa", () -> bank.account().balance = 4);
-                query.run();
-                bank.write("jpa", () -> {});
-            });
-            assertThat(output).contains(LocalProblem.LATE_FLUSH.tag());
-        });
-    }
-
-    @Test
     void writesOutsideMethodsKeepTheirEffectAcrossQueries() {
         run(bank -> {
             bank.distributed(() -> {
                 bank.read("jpa");
-                bank.entities.createQuery(ADD_TEN).executeUpdate();
-                bank.account().balance = 0;
+                bank.add(10);
+                bank.account().balance += 1;
                 bank.accounts();
             });
             bank.distributed(() -> {
@@ -319,32 +292,23 @@ class SharedTransactionIT {
                 opened.balance = 7;
             });
 
-            assertThat(balances()).containsExactly(110, 7);
+            assertThat(balances()).containsExactly(111, 7);
         });
     }
 
     @Test
-    void unsavedChangeThatABulkUpdateStoresIsReported(CapturedOutput output) {
-        run(bank -> bank.distributed(() -> {
-            bank.read("jpa", () -> bank.account().balance = 0);
-            bank.entities.createQuery(ADD_TEN).executeUpdate();
-        }));
+    void caughtFailureOfAManagerThatIsNoBeanInAJpaMethodKeepsTheLaterWrite() {
+        run(bank -> {
+            bank.distributed(() -> bank.write("jpa", () -> {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> bank.write(NO_BEAN, () -> {
+                            throw new IllegalStateException("declined");
+                        }));
+                bank.add(10);
+            }));
 
-        assertThat(output).contains(LocalProblem.FLUSHED_ENTITY.tag());
-    }
-
-    @Test
-    void caughtFailureOfAManagerThatIsNoBeanInAJpaMethodIsReported(CapturedOutput output) {
-        run(bank -> assertThatExceptionOfType(TransactionRolledBackException.class)
-                .isThrownBy(() -> bank.distributed(() -> bank.write("jpa", () -> {
-                    assertThatIllegalStateException()
-                            .isThrownBy(() -> bank.write(NO_BEAN, () -> {
-                                throw new IllegalStateException("declined");
-                            }));
-                    bank.add(10);
-                }))));
-
-        assertThat(output).contains(LocalProblem.UNOBSERVED_ROLLBACK.tag());
+            assertThat(balances()).containsExactly(110);
+        });
     }
 
     @Test
@@ -360,20 +324,15 @@ class SharedTransactionIT {
     }
 
     @Test
-    void entitiesThatAJdbcManagerCanOutdateAreReported(CapturedOutput output) {
+    void jpaMethodSeesTheChangesOfAJdbcManager() {
         run(bank -> {
-            bank.distributed(() -> {
-                bank.read("jpa");
-                bank.write("jdbc", () -> bank.add(10));
-            });
-            assertThat(output).doesNotContain(LocalProblem.SQL_AFTER_JPA.tag());
-
             bank.distributed(() -> {
                 bank.write("jpa", bank::account);
                 bank.write("jdbc", () -> bank.add(10));
+                bank.write("jpa", () -> bank.account().balance += 1);
             });
 
-            assertThat(output).contains(LocalProblem.SQL_AFTER_JPA.tag());
+            assertThat(balances()).containsExactly(111);
         });
     }
 
@@ -411,34 +370,30 @@ class SharedTransactionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jpa", "jdbc"})
-    void rollbackOfAManagerThatIsNoBeanRollsTheTransactionBack(String manager) {
+    void rollbackOfAManagerThatIsNoBeanUndoesOnlyItsWork(String manager) {
         run(bank -> {
-            assertThatExceptionOfType(TransactionRolledBackException.class)
-                    .isThrownBy(() -> bank.distributed(() -> {
-                        bank.write(manager, () -> bank.add(10));
-                        bank.template(NO_BEAN).executeWithoutResult(status -> {
-                            bank.add(1);
-                            status.setRollbackOnly();
-                        });
-                    }));
+            bank.distributed(() -> {
+                bank.write(manager, () -> bank.add(10));
+                bank.template(NO_BEAN).executeWithoutResult(status -> {
+                    bank.add(1);
+                    status.setRollbackOnly();
+                });
+            });
 
-            assertThat(balances()).containsExactly(100);
+            assertThat(balances()).containsExactly(110);
         });
     }
 
     @Test
-    void firstWriteInsideATransactionOfAManagerThatIsNoBeanIsReported(CapturedOutput output) {
+    void firstWriteInsideATransactionOfAManagerThatIsNoBeanJoins() {
         run(bank -> {
             bank.distributed(() -> bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1))));
-
-            assertThat(balances()).containsExactly(101);
-            assertThat(output).contains(LocalProblem.UNOBSERVED_MANAGER.tag());
-
             bank.rollBack(() -> {
                 bank.write(NO_BEAN, () -> bank.write("jdbc", () -> bank.add(1)));
                 bank.write("jdbc", () -> bank.add(10));
             });
-            assertThat(balances()).as("later work joins").containsExactly(102);
+
+            assertThat(balances()).containsExactly(101);
         });
     }
 
@@ -476,17 +431,14 @@ class SharedTransactionIT {
     }
 
     @Test
-    void jpaWriteInsideANestedJdbcMethodIsRejected() {
+    void jpaWriteInsideANestedJdbcMethodFailsAsInPlainSpring() {
         run(bank -> {
             TransactionTemplate nested = bank.template("jdbc");
             nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            Runnable work = () -> nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
 
-            assertThatExceptionOfType(NestedTransactionNotSupportedException.class)
-                    .isThrownBy(() -> bank.distributed(() -> {
-                        bank.read("jpa");
-                        nested.executeWithoutResult(status -> bank.write("jpa", bank::account));
-                    }))
-                    .withMessageContaining(LocalProblem.JPA_INSIDE_NESTED.tag());
+            assertThatThrownBy(work::run).hasStackTraceContaining("Already value");
+            assertThatThrownBy(() -> bank.distributed(work)).hasStackTraceContaining("Already value");
         });
     }
 
@@ -509,8 +461,7 @@ class SharedTransactionIT {
                     bank.entities.lock(bank.account(), LockModeType.OPTIMISTIC_FORCE_INCREMENT);
                     database.jdbc().update("UPDATE account SET version = version + 1");
                 })))
-                .isInstanceOf(TransactionRolledBackException.class)
-                .withCauseInstanceOf(OptimisticLockingFailureException.class));
+                .isInstanceOf(OptimisticLockingFailureException.class));
     }
 
     private void run(Consumer<Bank> test) {
