@@ -7,7 +7,9 @@ import static io.distlock.annotations.Work.MESSAGE;
 import static io.distlock.annotations.Work.STEP;
 import static io.distlock.annotations.Work.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
+import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockHandle;
@@ -70,6 +72,7 @@ final class AttemptRows {
         table.otherAdvice();
         table.entities();
         table.faults();
+        table.afterARollback();
         if (mode == Mode.JOINED) {
             table.joinedOnly();
         }
@@ -410,12 +413,26 @@ final class AttemptRows {
                     return o.orders.place(o.failsOnceAfter(WRITE));
                 }));
         row(
-                "retry loads the controller's entity again",
+                "retry loads an entity that the controller has not",
                 PLACED,
                 "balance=1",
                 o -> o.inRequest(() -> {
-                    o.account();
+                    o.shop.openAccount("other " + o.id);
+                    o.entities().find(Account.class, "other " + o.id);
                     Runnable deposit = () -> o.account().deposit();
+                    return o.orders.place(inTurn(failingAfter(deposit), deposit));
+                }));
+        row(
+                "retry queries the row, but changes the controller's entity",
+                "detached.*" + UNSAFE,
+                "",
+                o -> o.inRequest(() -> {
+                    Account loaded = o.account();
+                    Runnable deposit = () -> {
+                        o.account();
+                        loaded.deposit();
+                        o.does(WRITE).run();
+                    };
                     return o.orders.place(inTurn(failingAfter(deposit), deposit));
                 }));
         row(
@@ -426,6 +443,115 @@ final class AttemptRows {
                     Account loaded = o.account();
                     return o.orders.withFallback(failingAfter(o::account), loaded::deposit);
                 }));
+    }
+
+    private void afterARollback() {
+        row(
+                "fallback would commit without the request record",
+                LOST,
+                "",
+                o -> o.orders.onceWithFallback(o.id, o.failsAfter(), o.does(WRITE)));
+        row(
+                "writesTo applies to a writing fallback",
+                CallProblem.MISSING_WRITE.id(),
+                "",
+                o -> o.orders.requiringLedger(o.failsAfter(), o.does(WRITE)));
+        row("writesTo lets a fallback answer", FALLBACK, "", o -> o.orders.requiringLedger(o.failsAfter(), o::balance));
+        row(
+                "advice writes between attempts that only read",
+                UNSAFE,
+                "",
+                o -> o.orders.advised(inTurn(o.failsAfter(), o.does(WRITE)), NOTHING, inTurn(NOTHING, o.adds(1))));
+        row(
+                "fallback refunds before the commit",
+                FALLBACK,
+                "",
+                o -> o.orders.withFallback(
+                        failingAfter(o.adds(-1)),
+                        () -> TransactionSynchronizationManager.registerSynchronization(
+                                new TransactionSynchronization() {
+                                    @Override
+                                    public void beforeCommit(boolean readOnly) {
+                                        o.adds(1).run();
+                                    }
+                                })));
+        row(
+                "refund after an empty attempt that would commit",
+                LOST,
+                "",
+                o -> o.orders.around(inTurn(failingAfter(o.adds(-1)), losingProviderAfter(NOTHING)), attempt -> {
+                    TestOrder.resultOf(attempt);
+                    TestOrder.resultOf(attempt);
+                    o.adds(1).run();
+                    return "refunded";
+                }));
+        row(
+                "advice wrote before an attempt without writes",
+                LOST,
+                "",
+                o -> o.orders.around(o.failsAfter(), attempt -> {
+                    o.adds(1).run();
+                    return TestOrder.resultOf(attempt);
+                }));
+        row(
+                "advice writes after a requested rollback",
+                LOST,
+                "",
+                o -> o.orders.around(
+                        () -> {
+                            o.does(WRITE).run();
+                            requestRollback();
+                        },
+                        attempt -> {
+                            String result = attempt.get();
+                            o.adds(1).run();
+                            return result;
+                        }));
+        row("advice only reads", PLACED, "WRITE", o -> o.orders.advised(o.failsOnceAfter(WRITE), o::balance, NOTHING));
+        row(
+                "advice has locked a row",
+                UNSAFE,
+                "",
+                o -> o.orders.advised(
+                        o.failsOnceAfter(WRITE),
+                        () -> o.shop.jdbc().queryForList("SELECT id FROM account WHERE id = ? FOR UPDATE", o.id),
+                        NOTHING));
+        row(
+                "fallback catches its failed read",
+                FALLBACK,
+                "",
+                o -> o.orders.withFallback(
+                        o.failsAfter(WRITE), () -> assertThatException().isThrownBy(o::callStoppedService)));
+        row(
+                "setting is no write",
+                PLACED,
+                "WRITE",
+                o -> o.orders.bare(inTurn(
+                        failingAfter(() -> o.shop.bean(TransactionTemplate.class)
+                                .executeWithoutResult(status -> o.shop.jdbc()
+                                        .execute(
+                                                DatabaseServer.isPostgres()
+                                                        ? "SET LOCAL statement_timeout = 9000"
+                                                        : "SET @unused = 1"))),
+                        o.does(WRITE))));
+        row(
+                "enclosing method has changed an entity",
+                PLACED,
+                "balance=1",
+                o -> o.orders.place(() -> {
+                    o.account().deposit();
+                    o.orders.bareWithFallback(o.failsAfter(), NOTHING);
+                }));
+        row(
+                "failed run changes the enclosing method's entity again",
+                HIDDEN,
+                "",
+                o -> o.orders.enclosing(
+                        () -> o.shop.bean(TransactionTemplate.class).executeWithoutResult(status -> {
+                            o.account().deposit();
+                            o.orders.bareWithFallback(
+                                    failingAfter(() -> o.account().deposit()), NOTHING);
+                        })));
     }
 
     private void faults() {

@@ -103,6 +103,24 @@ class RetriedOrders {
         return run(body);
     }
 
+    @CircuitBreaker(name = "order", fallbackMethod = "keyedFallback")
+    @Idempotent(name = "order-with-fallback", key = "#id", compare = "#id")
+    @DistributedTransaction
+    @Transactional
+    public String onceWithFallback(String id, Runnable body, Runnable fallback) {
+        return run(body);
+    }
+
+    public String keyedFallback(String id, Runnable body, Runnable fallback, Exception cause) {
+        return fallback(body, fallback, cause);
+    }
+
+    @CircuitBreaker(name = "order", fallbackMethod = "fallback")
+    @DistributedTransaction(writesTo = "ledger")
+    public String requiringLedger(Runnable body, Runnable fallback) {
+        return run(body);
+    }
+
     @DistributedTransaction
     public String enclosing(Runnable body) {
         return run(body);

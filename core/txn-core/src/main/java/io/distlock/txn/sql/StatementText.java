@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementText {
 
     private static final Pattern NOT_CODE = Pattern.compile("'[^']*+'|/\\*.*?(?:\\*/|\\z)|--[^\\n]*+", Pattern.DOTALL);
+    private static final Pattern SETTING = Pattern.compile("\\s*set\\s[^(;]*+;?\\s*");
     private static final Pattern INSERT = Pattern.compile("\\s*+insert\\b");
     private static final Pattern CONDITIONAL = Pattern.compile("\\b(?:select|table|ignore|conflict|duplicate)\\b");
     private static final Pattern LOCKING = Pattern.compile("\\b(?:update|share)\\b", Pattern.CASE_INSENSITIVE);
@@ -111,9 +112,12 @@ public final class StatementText {
                 && !CONDITIONAL.matcher(code()).find();
     }
 
-    /** Whether it may write although its {@link #effect} is unknown, as a routine can. False for a locking read. */
+    /** Whether it may write although its {@link #effect} is unknown, as a routine can. False for a locking read and a plain setting. */
     public boolean mayHideWrite() {
-        return effect == SqlEffect.UNKNOWN && !isBookkeeping() && (!isDml() || isPlainQuery() || writes());
+        return effect == SqlEffect.UNKNOWN
+                && !isBookkeeping()
+                && (!isDml() || isPlainQuery() || writes())
+                && !SETTING.matcher(code()).matches();
     }
 
     /** Whether a write changes only tables of distlock, such as those of fencing tokens or request records. */

@@ -36,6 +36,7 @@ final class EnlistedWrites {
     private boolean hasExecutedWrite;
     private int writeCount;
     private int routineCount;
+    private int changeCount;
     private StatementText last = StatementText.of("");
 
     EnlistedWrites(Transaction transaction, XaSessions database, Connection connection) {
@@ -80,6 +81,10 @@ final class EnlistedWrites {
     /** Counts routines, and the writes whose execution is not observed, as in applications without services. */
     int hiddenWriteCount() {
         return routineCount + (hasExecutedWrite ? 0 : writeCount);
+    }
+
+    int changeCount() {
+        return changeCount;
     }
 
     int calleeWriteCount() {
@@ -157,6 +162,7 @@ final class EnlistedWrites {
             }
             written.add(read(sql));
             hasWritten = true;
+            changeCount++;
             writeCount += read(sql).writes() ? 1 : 0;
             routineCount += read(sql).mayHideWrite() ? 1 : 0;
         }

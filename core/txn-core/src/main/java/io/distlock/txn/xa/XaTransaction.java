@@ -154,6 +154,11 @@ public final class XaTransaction implements jakarta.transaction.Transaction {
         return writes().mapToInt(EnlistedWrites::hiddenWriteCount).sum();
     }
 
+    /** Counts the statements other than plain reads. */
+    public int changeCount() {
+        return writes().mapToInt(EnlistedWrites::changeCount).sum();
+    }
+
     /** Counts the writing statements of enlisted connections. */
     public int writeCount() {
         return writes().mapToInt(EnlistedWrites::writeCount).sum();

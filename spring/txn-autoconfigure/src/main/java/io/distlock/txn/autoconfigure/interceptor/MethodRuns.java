@@ -4,6 +4,7 @@ import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.autoconfigure.joined.ThreadEntities;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.engine.ReturnedFuture;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
@@ -32,6 +33,7 @@ final class MethodRuns {
 
     private volatile @Nullable RuntimeException rejection;
     private @Nullable Run last;
+    private List<Object> earlierChanges = List.of();
     private Runnable afterRun = () -> {};
 
     MethodRuns(
@@ -120,10 +122,20 @@ final class MethodRuns {
         afterRun = action;
     }
 
+    /** The entities that enclosing code has changed so far are not the work of the next run. */
+    void disregardChangedEntities() {
+        earlierChanges = ThreadEntities.unflushedChanges();
+    }
+
+    private boolean hasChangedEntities() {
+        List<Object> changes = ThreadEntities.unflushedChanges();
+        return !changes.isEmpty() && !changes.equals(earlierChanges);
+    }
+
     private void ended(ThreadTransaction thread, Writes before, @Nullable Throwable failure) {
         Writes now = Writes.of(thread);
         Writes writes = now.since(before);
-        if (failure != null && !thread.isBypassed() && ThreadEntities.mayHaveUnflushedChanges()) {
+        if (failure != null && !thread.isBypassed() && hasChangedEntities()) {
             writes = writes.plus(Writes.UNFLUSHED);
         }
         if (failure != null && writes.remain() && rollsBack(failure)) {

@@ -24,6 +24,8 @@ final class UndoneWorkCheck {
     /** The services and steps that had prepared work. */
     private final Set<String> participants = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
+    private final Set<String> required = new TreeSet<>();
+
     private Writes undone = Writes.NONE;
     private TransactionUse ofAdvice = TransactionUse.NONE;
     private @Nullable ThreadEntities entities;
@@ -51,15 +53,25 @@ final class UndoneWorkCheck {
             rejectRetry(obstacle);
         } else if (isInStandby && ofAdvice.exceeds(use)) {
             rejectRetry("other advice has used the transaction that was rolled back, and has not repeated that");
-        } else if (isInStandby
-                && undone.remain()
-                && use.writes().since(ofAdvice.writes()).wereAttempted()) {
+        } else if (isInStandby && use.writes().since(ofAdvice.writes()).wereAttempted()) {
             rejectRetry("a fallback or other advice has written after the rollback of the earlier attempt");
         }
         obstacle = null;
         runs.rejection().ifPresent(rejection -> {
             throw rejection;
         });
+    }
+
+    /** Whether an earlier attempt was undone, and this one has nothing to store. What follows could then refund that work. */
+    boolean isStillUndone(ThreadTransaction thread, TransactionUse before) {
+        return undone.remain()
+                && !Writes.of(thread).since(before.writes()).remain()
+                && !ThreadEntities.mayHaveUnflushedChanges();
+    }
+
+    /** The names of {@code writesTo} that the failed attempts have added. */
+    Set<String> requiredServices() {
+        return required;
     }
 
     /**
@@ -74,15 +86,19 @@ final class UndoneWorkCheck {
         boolean hasUnansweredCall = thread.transaction() instanceof AdoptingTransaction adopting
                 && adopting.hasSilentBranch()
                 && !adopting.hasRefusedConnection();
+        // A fallback would commit without the record of @Idempotent, which is written outside the body.
+        boolean hasOtherStatements =
+                now.since(before.writes()).since(run.writes()).statements() > 0;
         Writes writes = run.writes()
                 .plus(hasFlushed ? Writes.UNFLUSHED : Writes.NONE)
-                .plus(new Writes(0, 0, 0, now.branches() + (hasUnansweredCall ? 1 : 0)));
+                .plus(new Writes(0, 0, 0, now.branches() + (hasUnansweredCall || hasOtherStatements ? 1 : 0)));
         if (writes.remain() && !isCovered) {
             obstacle =
                     "no @Transactional on that method rolls back on the exception, so the retry may rely on the writes of the failed attempt";
         }
         undone = undone.plus(writes);
         participants.addAll(preparedIn(thread));
+        RequiredWrites.of(thread.transaction()).ifPresent(names -> required.addAll(names.services()));
         ofAdvice = before;
         lastFailure = cause;
         hasRolledBack = true;
@@ -107,7 +123,7 @@ final class UndoneWorkCheck {
         }
         lostChange()
                 .ifPresent(entity ->
-                        rejectRetry("the rollback has detached %s, whose change is lost. Load it in each attempt"
+                        rejectRetry("the rollback has detached %s, whose change is lost. Load it only inside the method"
                                 .formatted(entity)));
         Writes writes = ThreadEntities.mayHaveUnflushedChanges() ? stored.plus(Writes.UNFLUSHED) : stored;
         Set<String> missing = new TreeSet<>(participants);
@@ -133,8 +149,7 @@ final class UndoneWorkCheck {
      * @param isUnavailable whether no new transaction could begin
      */
     boolean allowsCommit(TransactionUse use, Throwable failure, @Nullable Throwable outcome, boolean isUnavailable) {
-        boolean writes =
-                use.writes().wereAttempted() || (use.additions() > 0 && ThreadEntities.mayHaveUnflushedChanges());
+        boolean writes = use.writes().wereAttempted();
         if (outcome != null && undone.remain() && runs.rollsBack(failure)) {
             return rejectLoss("advice has replaced the exception that rolled them back with one of noRollbackFor");
         }
@@ -145,8 +160,11 @@ final class UndoneWorkCheck {
             return rejectLoss(
                     "a fallback or other advice has written after earlier work was rolled back, and may refund or continue that work");
         }
-        return undone.remain()
-                || lostChange()
+        if (!undone.remain() && ofAdvice.writes().remain()) {
+            return rejectLoss("the rollback of an attempt without writes has undone those of other advice");
+        }
+        return !undone.remain()
+                && lostChange()
                         .map(entity -> rejectLoss(
                                 "its fallback changes %s, which the rollback has detached".formatted(entity)))
                         .orElse(true);

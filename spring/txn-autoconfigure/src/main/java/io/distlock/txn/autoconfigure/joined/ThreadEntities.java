@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,6 +31,11 @@ public final class ThreadEntities {
         return HAS_JPA && JpaWork.mayHaveUnflushedChanges();
     }
 
+    /** Returns a value that is empty without such changes, and otherwise differs after a further one. */
+    public static List<Object> unflushedChanges() {
+        return HAS_JPA ? JpaWork.unflushedChanges() : List.of();
+    }
+
     public static ThreadEntities capture() {
         return HAS_JPA ? JpaWork.captureEntities() : NONE;
     }
@@ -39,7 +45,7 @@ public final class ThreadEntities {
         addLoaded.run();
     }
 
-    /** Describes one that differs from its row, and that the thread has neither saved nor loaded again. */
+    /** Describes one that differs from its row. One that was {@linkplain #addLoaded added later} passes if the thread has loaded it again. */
     public Optional<String> lostChange() {
         return lostChange.get();
     }

@@ -83,7 +83,7 @@ final class JtaWork implements ConnectionWork {
 
     @Override
     public int useCount() {
-        return (int) transaction.connectionCount();
+        return transaction.changeCount();
     }
 
     @Override
