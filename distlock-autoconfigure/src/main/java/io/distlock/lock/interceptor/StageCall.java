@@ -93,6 +93,7 @@ final class StageCall {
         LockContext.Scope scope = ContextSwitch.to(callerContext.with(lock.handle()));
         boolean kept = false;
         try {
+            afterTransaction.rejectUnderBinding(call, lock);
             call.begin(lock);
             boolean ownTransaction = afterTransaction.endsWithin(call.invocation());
             kept = call.releasesAfterTransaction()

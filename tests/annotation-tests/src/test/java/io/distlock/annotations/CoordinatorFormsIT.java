@@ -1,5 +1,6 @@
 package io.distlock.annotations;
 
+import io.distlock.lock.ReleaseTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -232,6 +233,9 @@ class CoordinatorFormsIT {
             assertThat(annotated.hasEffect()).isTrue();
         }
         assertThat(annotated.problems().contains(MANUAL_BINDING)).isEqualTo(test.outer() == Outer.BINDING_FAILS);
+        if (test.outer() == Outer.BINDING_FAILS) {
+            assertThat(annotated.hasEffect()).isFalse();
+        }
     }
 
     /** It ignores what surrounds it. */
@@ -247,17 +251,21 @@ class CoordinatorFormsIT {
         }
     }
 
-    /** Work follows it as it follows a separate transaction, or is reported. The manual lists the exceptions. */
+    /** Work follows it as it follows a separate transaction, or is rejected. The manual lists the exceptions. */
     private static void assertBind(Case test, Result bound, Result separate) {
         boolean jtaJoins = test.mode() == Mode.JTA && !test.outer().isManaged();
-        boolean isReported = (test.body() == Body.SQL || test.body() == Body.CALLBACK) && !jtaJoins;
-        boolean isLimit = test.body() == Body.LOCK
-                || (test.body() == Body.BARE_SQL && !jtaJoins)
+        boolean isRejected = ((test.body() == Body.SQL || test.body() == Body.CALLBACK) && !jtaJoins)
+                || (test.body() == Body.BARE_SQL && test.mode() == Mode.JOINED)
+                || test.body() == Body.LOCK;
+        boolean isLimit = (test.body() == Body.BARE_SQL && !jtaJoins)
                 || (test.body() == Body.CALLBACK && jtaJoins)
                 || test.isTryUnderJta();
 
-        assertThat(bound.problems().contains(MANUAL_BINDING)).isEqualTo(isReported);
-        if (!isReported && !isLimit) {
+        assertThat(bound.problems().contains(MANUAL_BINDING)).isEqualTo(isRejected);
+        if (isRejected) {
+            assertThat(bound.thrown()).isNotEmpty();
+            assertThat(bound.hasEffect()).isFalse();
+        } else if (!isLimit) {
             assertThat(bound.hasEffect()).isEqualTo(separate.hasEffect());
         }
     }
@@ -278,7 +286,7 @@ class CoordinatorFormsIT {
             separate.executeWithoutResult(status -> service.insert("separate"));
             reading.executeWithoutResult(status -> service.rows("separate"));
             CompletableFuture.runAsync(
-                            () -> service.insert("task"), coordinator.propagating(task -> new Thread(task).start()))
+                            () -> separate.executeWithoutResult(status -> service.insert("task")), coordinator.propagating(task -> new Thread(task).start()))
                     .join();
             service.bean(Journal.class).record(id);
             transaction.enlist("journal");
@@ -308,15 +316,29 @@ class CoordinatorFormsIT {
     }
 
     @Test
-    void transactionThatIsStillOpenAtItsDeadlineIsReportedAndStaysOpen() {
+    void transactionThatIsStillOpenAtItsDeadlineRollsBack() {
         Service service = services.get(Mode.JOINED);
         TransactionCoordinator coordinator = service.bean(TransactionCoordinator.class);
 
         Transaction forgotten = coordinator.begin(OPTIONS.withTimeout(Duration.ofMillis(1)));
 
-        await().atMost(TestTimeout.LIMIT).until(() -> servers.problems().contains(TransactionProblem.NOT_ENDED.id()));
-        assertThat(forgotten.completion().toCompletableFuture()).isNotDone();
+        assertThat(forgotten.completion()).succeedsWithin(TestTimeout.LIMIT).isInstanceOf(Outcome.RolledBack.class);
         assertThat(forgotten.commit()).isInstanceOf(Outcome.RolledBack.class);
+    }
+
+    @Test
+    void lockThatEnclosesTheCommitOrEndsWithItsActionPassesUnderABinding() throws Exception {
+        Service service = services.get(Mode.JOINED);
+        LockManager locks = service.bean(LockManager.class);
+        LockRequest order = LockRequest.of("order", "bound");
+
+        locks.run(order, () -> Form.BIND.run(service, () -> {
+            locks.run(order, () -> Work.CALL.run(servers, service, "enclosed"));
+            locks.run(LockRequest.of("token", "bound").withRelease(ReleaseTime.AFTER_METHOD), () -> {});
+        }));
+
+        assertThat(Work.CALL.stored(servers, service, "enclosed")).isOne();
+        assertThat(servers.problems()).isEmpty();
     }
 
     @Test

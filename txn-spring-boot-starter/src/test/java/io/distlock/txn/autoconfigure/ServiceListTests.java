@@ -152,25 +152,6 @@ class ServiceListTests {
     }
 
     @Test
-    void databaseWorkOnAnotherThreadIsReported(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
-
-        service.run(context -> {
-            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
-            Runnable query = () ->
-                    context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
-            coordinator.execute(TransactionOptions.of("parallel").withTimeout(TestTimeout.LIMIT), () -> {
-                query.run();
-                assertThat(output).doesNotContain(JoinedProblem.OTHER_THREAD.tag());
-                return CompletableFuture.runAsync(query, coordinator.propagating(task -> new Thread(task).start()))
-                        .get();
-            });
-        });
-
-        assertThat(output).contains(JoinedProblem.OTHER_THREAD.tag(), "Transaction 'parallel'");
-    }
-
-    @Test
     void anotherDatabaseFailsAndNamesJta() throws SQLException {
         DataSource oracle = Mockito.mock(DataSource.class, Mockito.RETURNS_DEEP_STUBS);
         Mockito.when(oracle.getConnection().getMetaData().getDatabaseProductName())

@@ -27,6 +27,9 @@ public interface AfterTransaction {
     /** Throws if a busy lock may be held by an earlier call of this thread's distributed transaction. */
     default void rejectIfHeldByEarlierCall(LockRequest request) {}
 
+    /** Throws if the lock has to last until the end of a transaction that the application has bound, which Spring does not see. */
+    default void rejectUnderBinding(LockedCall call, AnnotatedLock lock) {}
+
     /** Whether the thread works in a transaction. */
     boolean isActive();
 

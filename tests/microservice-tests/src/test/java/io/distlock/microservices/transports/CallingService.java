@@ -1,5 +1,6 @@
 package io.distlock.microservices.transports;
 
+import io.distlock.txn.Propagation;
 import com.google.protobuf.StringValue;
 import io.distlock.microservices.RecordingService;
 import io.distlock.txn.DistributedTransaction;
@@ -171,7 +172,7 @@ class CallingService {
             this.beans = beans;
         }
 
-        @DistributedTransaction
+        @DistributedTransaction(propagation = Propagation.REQUIRES_NEW)
         public @Nullable String call(Client client, String id) {
             return client.call(beans, id);
         }

@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
@@ -30,6 +31,7 @@ final class LocalTransactionCheck implements LocalTransactionObserver {
     public void beforeStatement(Execution execution) {
         Handle handle = execution.handle();
         if (execution.isInBranch()) {
+            ManualBindingCheck.executing(execution.text());
             if (!handle.isAutoCommit() && execution.text().writes()) {
                 withJoinedWrites.add(handle);
             }
