@@ -1,5 +1,6 @@
 package io.distlock.diagnostics.catalog;
 
+import static io.distlock.diagnostics.DefaultAction.REJECTED;
 import static io.distlock.diagnostics.DefaultAction.NEVER_REJECTED;
 import static io.distlock.diagnostics.DefaultAction.WARN;
 
@@ -10,14 +11,14 @@ import io.distlock.diagnostics.Problem;
 /** Caches in distributed transactions. */
 public enum CacheProblem implements Problem {
     /**
-     * A transaction adds an entry with {@code putIfAbsent}, and then evicts it. The eviction is repeated after the outcome, and can remove the
-     * entry of another request.
+     * A transaction that writes adds an entry with {@code putIfAbsent} to a cache that no {@code @Cacheable} method uses, and then evicts it.
+     * Such a lock ends before the commit, so the transaction rolls back.
      */
     ENTRY_AS_LOCK(
-            WARN,
-            "A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. The eviction is repeated after the"
-                    + " outcome, and removes an entry that another request has added since.",
-            "If the entry serves as a lock, use @DistributedLock."),
+            REJECTED,
+            "A distributed transaction uses putIfAbsent and then evicts that entry of cache '%s'. As a lock, it ends before the changes"
+                    + " under it commit, so the next holder could overwrite them.",
+            "Use @DistributedLock, which is held until the outcome. If the entry is no lock, store it with put."),
 
     /**
      * {@code REQUIRES_NEW} or {@code NOT_SUPPORTED} work evicts an entry while its transaction has uncommitted writes. Another request can
@@ -56,13 +57,6 @@ public enum CacheProblem implements Problem {
                     + " the put, so the value may come from rolled-back rows.",
             "Use @Cacheable for lookups. Put a value that cannot be loaded again without evicting its entry first."),
 
-    /** A transaction evicts from a transaction-aware cache that no {@code @Cacheable} method uses. A rollback does not restore the entry. */
-    EVICTION_BEFORE_OUTCOME(
-            WARN,
-            "A distributed transaction evicts from the transaction-aware cache '%s', which no @Cacheable method uses. The entry is removed"
-                    + " at once, and a rollback does not restore it.",
-            "If it cannot be loaded again, call evictIfPresent in an after-commit callback."),
-
     /** A transaction calls a database routine that may have written any table. The JPA second-level cache is cleared. */
     CLEARED_BY_ROUTINE(
             WARN,
@@ -76,13 +70,6 @@ public enum CacheProblem implements Problem {
             "A distributed transaction stores nothing in the JPA second-level cache after a write, so its lookups are repeated.",
             "Load the entities before the first write, or cache data that never changes as READ_ONLY."),
 
-    /** A transaction writes, and puts a value into a cache. If another request uses that entry before the outcome, the older value can stay. */
-    PUT_BEFORE_OUTCOME(
-            WARN,
-            "A distributed transaction puts a value into cache '%s'. If another request uses that entry before the outcome, the cache can"
-                    + " keep the older value.",
-            "For values that mirror database rows, use @CacheEvict instead of @CachePut."),
-
     /** A transaction changes more cache entries than distlock tracks. Their caches are cleared when it ends, if they can be loaded again. */
     TOO_MANY_ENTRIES(
             WARN,
@@ -91,14 +78,14 @@ public enum CacheProblem implements Problem {
             "Split the transaction."),
 
     /**
-     * A called service has cached values, but records no outcome. They stay after a rollback, and a transaction-aware cache does not store
-     * them.
+     * A called service has changed caches, but records no outcome. Values that it can load again are evicted even after a commit, and a
+     * transaction-aware cache stores nothing and evicts even after a rollback.
      */
     UNKNOWN_OUTCOME(
             NEVER_REJECTED,
-            "A distributed transaction has cached values, but this service cannot determine its outcome. They stay after a rollback, and a"
-                    + " transaction-aware cache does not store them.",
-            "Use @CacheEvict, or create table distlock_txn_branch, in which a called service records the outcome."),
+            "A distributed transaction has changed caches, but this service cannot determine its outcome. Values that it can load again are"
+                    + " evicted, and a transaction-aware cache stores nothing and evicts even after a rollback.",
+            "Create table distlock_txn_branch, in which a called service records the outcome."),
 
     /**
      * A transaction writes, and the JPA second-level cache is not one that distlock can track. Other requests can read and store its

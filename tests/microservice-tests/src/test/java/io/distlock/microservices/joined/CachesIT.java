@@ -241,20 +241,20 @@ class CachesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"JOINED_INITIATOR", "JTA_CALL"})
-    @ExtendWith(OutputCaptureExtension.class)
-    void transactionAwareEvictionOfTheOnlyCopyIsImmediateAndReported(Place where, CapturedOutput output) {
+    @EnumSource
+    void transactionAwareEvictionOfTheOnlyCopyFollowsTheOutcome(Place where) {
         use(where);
-        cache("aware", "vouchers").put(id, "old");
-
-        rollBack(() -> stock.locally(() -> {
+        cache("aware", "vouchers").put(id, "voucher");
+        Runnable redeem = () -> stock.locally(() -> {
+            stock.take(id);
             cache("aware", "vouchers").evict(id);
-            assertThat(elsewhere(() -> cache("aware", "vouchers").putIfAbsent(id, "theirs") == null))
-                    .isTrue();
-            assertThat(cache("aware", "vouchers").putIfAbsent(id, "mine")).isNotNull();
-        }));
+        });
 
-        assertThat(output).contains(CacheProblem.EVICTION_BEFORE_OUTCOME.tag());
+        rollBack(redeem);
+        assertThat(cache("aware", "vouchers").get(id)).isNotNull();
+
+        commit(redeem, () -> {});
+        Cluster.eventually(() -> assertThat(cache("aware", "vouchers").get(id)).isNull());
     }
 
     private void use(Place where) {

@@ -1,5 +1,6 @@
 package io.distlock.microservices.transports;
 
+import org.springframework.cache.CacheManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -399,10 +400,11 @@ class TransportContractIT {
     }
 
     @Test
-    void cachedValueIsReportedWithoutTheMarkerTable(CapturedOutput output) throws Exception {
+    void cachedValueIsEvictedAndReportedWithoutTheMarkerTable(CapturedOutput output) throws Exception {
         inTransaction(() -> Client.REST_CLIENT.call(order, "cached" + id));
 
         Cluster.eventually(() -> assertThat(output).contains(CacheProblem.UNKNOWN_OUTCOME.tag()));
+        Cluster.eventually(() -> assertThat(stock.getBean(CacheManager.class).getCache("calls").get("cached" + id)).isNull());
     }
 
     @Test

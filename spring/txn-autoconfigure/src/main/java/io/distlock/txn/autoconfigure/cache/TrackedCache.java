@@ -116,7 +116,7 @@ final class TrackedCache implements Cache {
         ValueWrapper present = pending != null ? pending : target.putIfAbsent(key, value);
         CacheChanges changes = CacheChanges.current();
         if (changes != null && present == null) {
-            changes.claimed(region, key);
+            changes.claimed(region, key, value);
         }
         return present;
     }

@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import java.util.function.Consumer;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
@@ -320,6 +322,31 @@ class JoinedDataSourcesTests {
         service.withBean("pool", DataSource.class, () -> east)
                 .withUserConfiguration(ViewOfPool.class)
                 .run(context -> assertThat(output).contains(JoinedProblem.SHARED_RESOURCE_KEY.tag()));
+    }
+
+    @Test
+    void poolInsideATemplateBeanJoinsUnlessItIsExempt(CapturedOutput output) {
+        DataSource audit = database();
+
+        service.withBean("orders", JdbcTemplate.class, () -> new JdbcTemplate(east))
+                .withBean("stock", NamedParameterJdbcTemplate.class, () -> new NamedParameterJdbcTemplate(west))
+                .withBean("audit", JdbcTemplate.class, () -> new JdbcTemplate(audit))
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=audit")
+                .run(context -> {
+                    Consumer<String> insertIntoAll = name -> List.of(
+                                    context.getBean("orders", JdbcTemplate.class),
+                                    context.getBean(NamedParameterJdbcTemplate.class).getJdbcTemplate(),
+                                    context.getBean("audit", JdbcTemplate.class))
+                            .forEach(jdbc -> jdbc.update("INSERT INTO note VALUES (?)", name));
+
+                    rollBack(context, () -> insertIntoAll.accept("a"));
+                    commit(context, () -> insertIntoAll.accept("b"));
+                });
+
+        assertThat(notes(east)).containsExactly("b");
+        assertThat(notes(west)).containsExactly("b");
+        assertThat(notes(audit)).containsExactly("a", "b");
+        assertThat(output).doesNotContain(JoinedProblem.UNKNOWN_POOL.tag());
     }
 
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {

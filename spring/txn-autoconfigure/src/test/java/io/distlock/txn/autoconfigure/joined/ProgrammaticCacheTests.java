@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.joined;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.runner;
@@ -76,38 +77,55 @@ class ProgrammaticCacheTests {
     }
 
     @Test
-    void cacheThatServesAsALockIsReported(CapturedOutput output) {
-        with(new ConcurrentMapCache("stock"))
-                .run(context -> commit(context, () -> {
-                    Cache cache = context.getBean(CacheManager.class).getCache("stock");
-                    cache.putIfAbsent("mutex", "mine");
-                    cache.evict("other");
-                    assertThat(output).doesNotContain(CacheProblem.ENTRY_AS_LOCK.tag());
-                    cache.evict("mutex");
-                }));
+    void writeUnderAnEntryThatServesAsALockIsRejected() {
+        Cache mutexes = new ConcurrentMapCache("mutexes");
+        with(mutexes).run(context -> {
+            DataSource database = context.getBean(DataSource.class);
 
-        assertThat(output).contains(CacheProblem.ENTRY_AS_LOCK.tag());
+            assertThatThrownBy(() -> commit(
+                            context, () -> underEntry(context, mutexes, () -> JoinedApplication.insert(database, "a"))))
+                    .hasStackTraceContaining(CacheProblem.ENTRY_AS_LOCK.tag());
+
+            assertThat(JoinedApplication.notes(database)).isEmpty();
+            assertThat(mutexes.get("a", String.class)).isEqualTo("theirs");
+        });
     }
 
     @Test
-    void putIsReportedIfTheTransactionWrites(CapturedOutput output) {
-        with(new ConcurrentMapCache("stock"))
-                .withUserConfiguration(Lookups.class)
-                .run(context -> {
-                    Runnable put = () -> context.getBean(CacheManager.class)
-                            .getCache("stock")
-                            .put("a", List.of("new"));
-                    commit(context, put);
-                    assertThat(output)
-                            .doesNotContain(CacheProblem.PUT_BEFORE_OUTCOME.tag(), CacheProblem.PUT_STAYS.tag());
+    void entryThatServesAsALockWithoutWritesIsEvictedOnce() {
+        Cache mutexes = new ConcurrentMapCache("mutexes");
 
-                    commit(context, () -> {
-                        put.run();
-                        JoinedApplication.insert(context.getBean(DataSource.class), "new");
-                    });
+        with(mutexes).run(context -> commit(context, () -> underEntry(context, mutexes, () -> {})));
 
-                    assertThat(output).contains(CacheProblem.PUT_BEFORE_OUTCOME.tag(), "cache 'stock'");
-                });
+        assertThat(mutexes.get("a", String.class)).isEqualTo("theirs");
+    }
+
+    @Test
+    void entryOfALookupIsNoLock() {
+        Cache stock = new ConcurrentMapCache("stock");
+
+        with(stock).withUserConfiguration(Lookups.class).run(context -> commit(
+                context,
+                () -> underEntry(
+                        context, stock, () -> JoinedApplication.insert(context.getBean(DataSource.class), "a"))));
+
+        assertThat(stock.get("a")).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitEvictsAPutOnlyIfAnotherRequestHasOverwrittenIt(boolean isOverwritten) {
+        Cache stock = new ConcurrentMapCache("stock");
+
+        with(stock).withUserConfiguration(Lookups.class).run(context -> commit(context, () -> {
+            JoinedApplication.insert(context.getBean(DataSource.class), "new");
+            context.getBean(CacheManager.class).getCache("stock").put("a", List.of(9));
+            if (isOverwritten) {
+                stock.put("a", List.of(10));
+            }
+        }));
+
+        assertThat(stock.get("a", Object.class)).isEqualTo(isOverwritten ? null : List.of(9));
     }
 
     @Test
@@ -304,6 +322,15 @@ class ProgrammaticCacheTests {
 
         assertThat(own.get("a")).isNull();
         assertThat(output).contains(CacheProblem.PUT_EVICTED.tag()).doesNotContain(CacheProblem.PUT_STAYS.tag());
+    }
+
+    /** Another request adds the entry as soon as it has been evicted. */
+    private static void underEntry(ApplicationContext context, Cache shared, Runnable work) {
+        Cache cache = context.getBean(CacheManager.class).getCache(shared.getName());
+        cache.putIfAbsent("a", "mine");
+        work.run();
+        cache.evict("a");
+        assertThat(shared.putIfAbsent("a", "theirs")).isNull();
     }
 
     private static void writeAndRollBack(ApplicationContext context, String cache, Consumer<Cache> work) {
