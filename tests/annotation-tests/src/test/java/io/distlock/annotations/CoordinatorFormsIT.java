@@ -1,6 +1,5 @@
 package io.distlock.annotations;
 
-import io.distlock.lock.ReleaseTime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -10,6 +9,7 @@ import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
+import io.distlock.lock.ReleaseTime;
 import io.distlock.txn.BranchId;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
@@ -286,7 +286,8 @@ class CoordinatorFormsIT {
             separate.executeWithoutResult(status -> service.insert("separate"));
             reading.executeWithoutResult(status -> service.rows("separate"));
             CompletableFuture.runAsync(
-                            () -> separate.executeWithoutResult(status -> service.insert("task")), coordinator.propagating(task -> new Thread(task).start()))
+                            () -> separate.executeWithoutResult(status -> service.insert("task")),
+                            coordinator.propagating(task -> new Thread(task).start()))
                     .join();
             service.bean(Journal.class).record(id);
             transaction.enlist("journal");
@@ -332,10 +333,12 @@ class CoordinatorFormsIT {
         LockManager locks = service.bean(LockManager.class);
         LockRequest order = LockRequest.of("order", "bound");
 
-        locks.run(order, () -> Form.BIND.run(service, () -> {
-            locks.run(order, () -> Work.CALL.run(servers, service, "enclosed"));
-            locks.run(LockRequest.of("token", "bound").withRelease(ReleaseTime.AFTER_METHOD), () -> {});
-        }));
+        locks.run(
+                order,
+                () -> Form.BIND.run(service, () -> {
+                    locks.run(order, () -> Work.CALL.run(servers, service, "enclosed"));
+                    locks.run(LockRequest.of("token", "bound").withRelease(ReleaseTime.AFTER_METHOD), () -> {});
+                }));
 
         assertThat(Work.CALL.stored(servers, service, "enclosed")).isOne();
         assertThat(servers.problems()).isEmpty();

@@ -296,15 +296,17 @@ class MyBatisFlexIT {
     }
 
     @Test
-    void transactionThatBeginsInsideOneOfTheLibraryIsReported(CapturedOutput output) {
+    void transactionThatBeginsInsideOneOfTheLibraryIsRejected() {
         start(entry("main"));
 
-        Db.tx(() -> {
-            ledger.distributed(() -> {});
-            return true;
-        });
+        assertThatThrownBy(() -> Db.tx(() -> {
+                    ledger.distributed(() -> ledger.add("inside"));
+                    return true;
+                }))
+                .hasStackTraceContaining(JoinedProblem.INSIDE_FLEX_TRANSACTION.tag());
 
-        assertThat(output).contains(JoinedProblem.INSIDE_FLEX_TRANSACTION.tag());
+        ledger.distributed(() -> ledger.add("later"));
+        assertThat(rows("main")).containsExactly("later");
     }
 
     private void assertTransactionsWork() {

@@ -18,7 +18,7 @@ import org.springframework.transaction.annotation.Propagation;
 enum Excuse {
     OWN_MANAGER(JoinedProblem.UNOBSERVED_MANAGER),
     SECOND_COMMIT(JoinedProblem.SECOND_CONNECTION_COMMIT),
-    CLOSED_WITHOUT_COMMIT(JoinedProblem.CLOSED_WITHOUT_COMMIT),
+    SECOND_WRITE(JoinedProblem.SECOND_CONNECTION_WRITE),
     ENTITY_OUTSIDE_TRANSACTION(JoinedProblem.ENTITY_CHANGE_SURVIVES),
     OUTDATED_ENTITY(JoinedProblem.OUTDATED_ENTITY),
     OUTDATED_AFTER_JDBC(LocalProblem.SQL_AFTER_JPA),
@@ -82,8 +82,8 @@ enum Excuse {
         Step step = place.step();
         return switch (this) {
             case OWN_MANAGER, OWN_TRANSACTION -> step.hasAny(Manager.OWN_JPA, Manager.OWN_JDBC);
-            case SECOND_COMMIT -> step.hasAny(Release.COMMIT, Release.AUTO_COMMIT);
-            case CLOSED_WITHOUT_COMMIT -> step.hasAny(Release.NOTHING);
+            case SECOND_COMMIT -> step.hasAny(Release.COMMIT);
+            case SECOND_WRITE -> step.hasAny(Release.AUTO_COMMIT);
             // Hibernate writes all columns, so the surviving change also overwrites what SQL has changed in that row.
             case ENTITY_OUTSIDE_TRANSACTION -> step.is("rejectedChange") || step.is("updateAccount");
             case OUTDATED_ENTITY, OUTDATED_AFTER_JDBC -> step.is("updateAccount");

@@ -1,6 +1,7 @@
 package io.distlock.neighbours;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.Certificates;
@@ -10,19 +11,24 @@ import io.distlock.devservers.RedisSentinels;
 import io.distlock.devservers.RedisServer;
 import io.distlock.devservers.RedisTls;
 import io.distlock.devservers.TestTimeout;
+import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
 import io.lettuce.core.AclSetuserArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.nio.file.Path;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -30,6 +36,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Redisson's own starter beside ours: the application keeps its client, and locks are on the same server. */
 class RedissonIT {
@@ -106,6 +114,48 @@ class RedissonIT {
                         && server.command("EXISTS", "distlock:{job:moved}").equals("1");
             }
         });
+    }
+
+    @Test
+    void writeUnderALockOfRedissonIsRejectedUnlessTheLockEnclosesTheCommit() {
+        runner.withPropertyValues(
+                        "spring.data.redis.host=" + redis.host(),
+                        "spring.data.redis.port=" + redis.port(),
+                        "spring.data.redis.password=secret",
+                        "spring.application.name=order",
+                        "distlock.txn.enabled=true",
+                        "distlock.txn.services=order, stock",
+                        "distlock.txn.http.enabled=false",
+                        "distlock.txn.log.type=memory",
+                        "distlock.txn.log.memory.allowed=true")
+                .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:redisson;DB_CLOSE_DELAY=-1"))
+                .run(context -> {
+                    TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+                    TransactionOptions order = TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT);
+                    RLock lock = context.getBean(RedissonClient.class).getLock("stock");
+                    JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+                    jdbc.execute("CREATE TABLE note (name VARCHAR(20))");
+
+                    assertThatThrownBy(() -> coordinator.run(
+                                    order, () -> under(lock, () -> jdbc.update("INSERT INTO note VALUES ('inside')"))))
+                            .hasStackTraceContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
+                    under(
+                            lock,
+                            () -> coordinator.run(order, () -> jdbc.update("INSERT INTO note VALUES ('enclosed')")));
+
+                    assertThat(jdbc.queryForList("SELECT name FROM note", String.class))
+                            .containsExactly("enclosed");
+                    assertThat(lock.isLocked()).isFalse();
+                });
+    }
+
+    private static void under(RLock lock, Runnable work) {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Test

@@ -78,9 +78,11 @@ public enum DatabaseProblem implements Problem {
     /**
      * Hibernate releases its connection during a commit that waits for a synchronous standby. A cancelled wait goes unnoticed, and a failover
      * can split a transaction.
+     *
+     * <p>The managers of TCC participants are checked at startup. With another JPA provider, or a standby that is added later, it only warns.
      */
     CONNECTION_RELEASED_EARLY(
-            NEVER_REJECTED,
+            REJECTED,
             "Transaction manager '%s' releases its connection during the commit, which hides a cancelled wait for the synchronous standby."
                     + " A failover can then split a transaction.",
             "Set hibernate.connection.handling_mode to DELAYED_ACQUISITION_AND_HOLD, which is Spring's default"),

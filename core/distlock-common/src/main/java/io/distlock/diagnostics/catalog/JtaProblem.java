@@ -80,6 +80,15 @@ public enum JtaProblem implements Problem {
                     + " set to other values.",
             "Set them only in the URL or in spring.datasource.xa.properties."),
 
+    /**
+     * As {@code jta.pool-properties-unused} or {@code jta.driver-property-ignored}, for a property of TLS. Connections could be unencrypted,
+     * or accept any certificate.
+     */
+    TLS_PROPERTY_IGNORED(
+            REJECTED,
+            "%s in spring.datasource.hikari.data-source-properties have no effect on '%s', so its connections may not use TLS as intended.",
+            "Move them to the URL, to spring.datasource.xa.properties, or to your own XADataSource."),
+
     /** A statement is {@code COMMIT}, or a script with one. A rollback would not undo the changes before it. */
     COMMITTING_SCRIPT(
             REJECTED,

@@ -208,9 +208,17 @@ class DistributedTransactionAutoConfigurationTests {
 
     @Test
     @ExtendWith({OutputCaptureExtension.class, VisibleWarnings.class})
-    void disabledIsReported(CapturedOutput output) {
-        runner.withConfiguration(AutoConfigurations.of(DistributedTransactionDisabledAutoConfiguration.class))
-                .withPropertyValues("distlock.txn.enabled=false")
+    void disabledIsReportedOnlyWithAnAnnotatedMethod(CapturedOutput output) {
+        class Orders {
+            @DistributedTransaction
+            public void place() {}
+        }
+        ApplicationContextRunner disabled = runner.withConfiguration(
+                        AutoConfigurations.of(DistributedTransactionDisabledAutoConfiguration.class))
+                .withPropertyValues("distlock.txn.enabled=false");
+
+        disabled.run(context -> assertThat(output).doesNotContain(TransactionProblem.DISABLED.tag()));
+        disabled.withBean(Orders.class, Orders::new)
                 .run(context -> assertThat(output).containsOnlyOnce(TransactionProblem.DISABLED.tag()));
     }
 

@@ -151,7 +151,7 @@ class SurroundingCodeIT {
         cases.put("an after-commit executor keeps its actions and its thread", this::afterCommitExecutor);
 
         cases.put("a write under another lock is rejected", this::otherLock);
-        cases.put("a commit on a second connection is reported", this::secondConnection);
+        cases.put("a write on a second connection is reported, and its commit rejected", this::secondConnection);
         cases.put("independent work that misses a write is reported", this::missedWrite);
         cases.put("a missed write is also reported for a list of tables", this::missedWriteInList);
         cases.put("NOT_SUPPORTED does not wait for the branch's row", this::notSupported);
@@ -161,13 +161,13 @@ class SurroundingCodeIT {
         if (!DatabaseServer.isPooled()) { // a pooler keeps no session state
             cases.put("a session lock does not stay in the pool", this::sessionLock);
             cases.put("session variables follow their connection", this::sessionVariables);
-            cases.put("a schema that is selected in two ways is reported", this::schemaSelectedTwice);
+            cases.put("a schema that is selected in two ways is rejected", this::schemaSelectedTwice);
             cases.put("a query with a function leaves the isolation level open", this::isolationAfterQuery);
         }
         if (POSTGRES) {
             cases.put("a write to a large object follows the outcome", this::largeObject);
             cases.put("a local setting of a write ends with its transaction", this::localSettingInWrite);
-            cases.put("a local setting with a bound name is reported", this::boundLocalSetting);
+            cases.put("a local setting with a bound name is rejected if SQL follows", this::boundLocalSetting);
             cases.put("a local setting in auto-commit mode is reported", this::autoCommittedLocalSetting);
             cases.put("a table that keeps its rows at a local commit is reported", this::tableForOneTransaction);
             cases.put(
@@ -285,7 +285,17 @@ class SurroundingCodeIT {
                         () -> service.withConnection(second -> on(second).update("INSERT INTO entry VALUES ('a')"))));
 
         assertThat(service.entries()).isEmpty();
-        assertThat(logged.get()).contains(JoinedProblem.SECOND_CONNECTION_COMMIT.tag());
+        assertThat(logged.get()).contains(JoinedProblem.SECOND_CONNECTION_WRITE.tag());
+
+        assertThatThrownBy(() -> commit(
+                        service,
+                        () -> service.required(() -> service.withConnection(second -> {
+                            second.setAutoCommit(false);
+                            on(second).update("INSERT INTO entry VALUES ('a')");
+                            second.commit();
+                        }))))
+                .hasStackTraceContaining(JoinedProblem.SECOND_CONNECTION_COMMIT.tag());
+        assertThat(service.entries()).isEmpty();
     }
 
     private void missedWrite(OrdinaryService service) {
@@ -402,15 +412,22 @@ class SurroundingCodeIT {
     }
 
     private void boundLocalSetting(OrdinaryService service) {
-        String warning = JoinedProblem.HIDDEN_LOCAL_SETTING.tag();
+        Runnable select = () -> service.jdbc.queryForList("SELECT set_config(?, ?, true)", "app.tenant", "acme");
 
         commit(service, () -> {
             service.required(() -> service.jdbc.queryForList("SELECT set_config('app.tenant', ?, true)", "acme"));
-            assertThat(logged.get()).doesNotContain(warning);
-            service.required(() -> service.jdbc.queryForList("SELECT set_config(?, ?, true)", "app.tenant", "acme"));
+            service.required(() -> {
+                select.run();
+                service.insert("a");
+            });
         });
 
-        assertThat(logged.get()).contains(warning);
+        assertThatThrownBy(() -> commit(service, () -> {
+                    service.required(select);
+                    service.required(() -> service.insert("b"));
+                }))
+                .hasStackTraceContaining(JoinedProblem.HIDDEN_LOCAL_SETTING.tag());
+        assertThat(service.entries()).containsExactly("a");
     }
 
     private void autoCommittedLocalSetting(OrdinaryService service) {
@@ -529,20 +546,21 @@ class SurroundingCodeIT {
     }
 
     private void schemaSelectedTwice(OrdinaryService service) {
-        commit(service, () -> {
-            service.insert("a");
-            service.withConnection(connection -> {
-                if (POSTGRES) {
-                    connection.setSchema("information_schema");
-                } else {
-                    connection.setCatalog("information_schema");
-                }
-                on(connection).execute((POSTGRES ? "SET search_path = " : "USE ") + service.tenant);
-                on(connection).execute("SELECT 1");
-            });
-        });
+        assertThatThrownBy(() -> commit(service, () -> {
+                    service.insert("a");
+                    service.withConnection(connection -> {
+                        if (POSTGRES) {
+                            connection.setSchema("information_schema");
+                        } else {
+                            connection.setCatalog("information_schema");
+                        }
+                        on(connection).execute((POSTGRES ? "SET search_path = " : "USE ") + service.tenant);
+                        on(connection).execute("SELECT 1");
+                    });
+                }))
+                .hasStackTraceContaining(JoinedProblem.SCHEMA_SELECTED_TWICE.tag());
 
-        assertThat(logged.get()).contains(JoinedProblem.SCHEMA_SELECTED_TWICE.tag());
+        assertThat(service.entries()).isEmpty();
     }
 
     private void failedStatement(OrdinaryService service) {

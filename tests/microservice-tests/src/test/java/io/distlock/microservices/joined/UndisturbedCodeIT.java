@@ -2,6 +2,7 @@ package io.distlock.microservices.joined;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.devservers.DatabaseServer;
 import io.distlock.diagnostics.catalog.JoinedProblem;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -465,19 +467,24 @@ class UndisturbedCodeIT {
                         .isEqualTo("acme"));
             });
         });
-        cases.put(
-                "SET LOCAL survives a second connection, or is reported",
-                service -> commit(
-                        service,
-                        () -> service.required(() -> {
-                            service.jdbc.execute("SET LOCAL app.u = 'acme'");
-                            service.withConnection(
-                                    second -> OrdinaryService.on(second).execute("SET app.u = 'acme'"));
-                            assertThat(one(service, "SELECT current_setting('app.u')"))
-                                    .satisfiesAnyOf(
-                                            value -> assertThat(value).isEqualTo("acme"), value -> assertThat(output)
-                                                    .contains(JoinedProblem.SET_AND_SET_LOCAL.tag()));
-                        })));
+        cases.put("SET LOCAL survives a second connection, or is rejected", service -> {
+            AtomicReference<Object> value = new AtomicReference<>();
+
+            Throwable failure = catchThrowable(() -> commit(
+                    service,
+                    () -> service.required(() -> {
+                        service.jdbc.execute("SET LOCAL app.u = 'acme'");
+                        service.withConnection(
+                                second -> OrdinaryService.on(second).execute("SET app.u = 'acme'"));
+                        value.set(one(service, "SELECT current_setting('app.u')"));
+                    })));
+
+            if (failure == null) {
+                assertThat(value).hasValue("acme");
+            } else {
+                assertThat(output).contains(JoinedProblem.SET_AND_SET_LOCAL.tag());
+            }
+        });
         return run(cases);
     }
 

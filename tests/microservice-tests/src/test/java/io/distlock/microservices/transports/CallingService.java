@@ -1,9 +1,9 @@
 package io.distlock.microservices.transports;
 
-import io.distlock.txn.Propagation;
 import com.google.protobuf.StringValue;
 import io.distlock.microservices.RecordingService;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Propagation;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.CallOptions;

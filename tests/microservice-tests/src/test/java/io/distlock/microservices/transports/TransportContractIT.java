@@ -1,6 +1,5 @@
 package io.distlock.microservices.transports;
 
-import org.springframework.cache.CacheManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -44,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
@@ -404,7 +404,9 @@ class TransportContractIT {
         inTransaction(() -> Client.REST_CLIENT.call(order, "cached" + id));
 
         Cluster.eventually(() -> assertThat(output).contains(CacheProblem.UNKNOWN_OUTCOME.tag()));
-        Cluster.eventually(() -> assertThat(stock.getBean(CacheManager.class).getCache("calls").get("cached" + id)).isNull());
+        Cluster.eventually(() -> assertThat(
+                        stock.getBean(CacheManager.class).getCache("calls").get("cached" + id))
+                .isNull());
     }
 
     @Test

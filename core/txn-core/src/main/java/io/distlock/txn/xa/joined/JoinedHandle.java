@@ -560,7 +560,7 @@ final class JoinedHandle implements InvocationHandler, StatementObserver.Handle 
         BorrowedConnection borrowed = own;
         try (Connection unused = borrowed == null ? null : borrowed.connection()) {
             if (!autoCommit) {
-                end(commitsAtClose ? End.CLOSE : End.ROLLBACK);
+                end(commitsAtClose && work.context().isCalledByFramework() ? End.CLOSE : End.ROLLBACK);
             }
             session.close();
             if (hasJoined) {

@@ -47,6 +47,9 @@ public final class JoinedWork {
         /** Whether frameworks see a transaction now, although no local one is open, and therefore leave the commit to it. */
         boolean leavesCommitsToTransaction();
 
+        /** Whether the code that closes a connection is such a framework. Other code relies on the pool's rollback. */
+        boolean isCalledByFramework();
+
         /** Called before a statement is created, or joined work unwraps the driver's connection. */
         void beforeStatement();
 

@@ -92,12 +92,13 @@ public interface StatementObserver {
     /** The application or its manager calls {@code commit}. May throw. */
     default void beforeCommit(Handle handle) {}
 
-    /** A local transaction is about to end, also by a change to auto-commit mode. */
+    /** A local transaction is about to end, also by a change to auto-commit mode. May throw, unless it rolls back. */
     default void localEnding(Handle handle, End end) {}
 
     /** A local transaction cannot get its isolation level, because the branch already has work. May throw. */
     default void isolationIgnored(Branch branch) {}
 
+    /** Called before the next use of the connection. May throw. */
     default void sessionDiffers(SessionDifference difference) {}
 
     /** All work of the branch is about to be rolled back. */

@@ -229,6 +229,11 @@ public final class JoinedRig implements AfterEachCallback {
         }
 
         @Override
+        public boolean isCalledByFramework() {
+            return true;
+        }
+
+        @Override
         public boolean isCalledByIsolatedWork() {
             return isolates;
         }

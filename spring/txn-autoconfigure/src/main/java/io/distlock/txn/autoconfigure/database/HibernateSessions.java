@@ -5,10 +5,14 @@ import jakarta.persistence.PersistenceException;
 import java.util.List;
 import java.util.Locale;
 import org.apache.commons.logging.LogFactory;
+import org.hibernate.ConnectionReleaseMode;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -34,6 +38,11 @@ public final class HibernateSessions {
     /** Whether a resource of the thread holds a persistence context. */
     public static boolean isPersistenceContext(@Nullable Object resource) {
         return ARE_POSSIBLE && resource instanceof EntityManagerHolder;
+    }
+
+    /** Whether the manager's connection is back in its pool when a commit returns. */
+    static boolean releasesConnectionAtCommit(Object manager) {
+        return ARE_POSSIBLE && OfHibernate.releasesConnectionAtCommit(manager);
     }
 
     /** Returns the table of one of Hibernate's query spaces, unqualified and in lower case. */
@@ -70,6 +79,16 @@ public final class HibernateSessions {
                     disconnectIfIdle(holder);
                 }
             }
+        }
+
+        static boolean releasesConnectionAtCommit(Object manager) {
+            return manager instanceof JpaTransactionManager jpa
+                    && jpa.getEntityManagerFactory() instanceof EntityManagerFactoryInfo info
+                    && info.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions
+                    && sessions.getSessionFactoryOptions()
+                                    .getPhysicalConnectionHandlingMode()
+                                    .getReleaseMode()
+                            != ConnectionReleaseMode.ON_CLOSE;
         }
 
         private static void disconnectIfIdle(EntityManagerHolder holder) {

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** Fails the commits of one transaction manager whose wait for a synchronous standby was cancelled. Thread-safe. */
@@ -33,6 +34,13 @@ public final class ReplicationCheck {
         this.dataSource = dataSource;
     }
 
+    /** Rejects a manager whose commits cannot be checked. Asks the database only about such a manager. */
+    public void checkAtStartup(PlatformTransactionManager transactions) {
+        if (HibernateSessions.releasesConnectionAtCommit(transactions) && hasStandby()) {
+            problems.reportAtStartup(DatabaseProblem.CONNECTION_RELEASED_EARLY, manager);
+        }
+    }
+
     /** Returns the check of the transaction that is open on this connection. */
     public TransactionSynchronization of(Connection connection) {
         return new TransactionSynchronization() {
@@ -48,7 +56,7 @@ public final class ReplicationCheck {
             if (!connection.isClosed()) {
                 SynchronousStandby.requireConfirmed(connection);
             } else if (!hasInspected.getAndSet(true) && hasStandby()) {
-                problems.report(DatabaseProblem.CONNECTION_RELEASED_EARLY, manager);
+                problems.warn(DatabaseProblem.CONNECTION_RELEASED_EARLY, manager); // too late to reject
             }
         } catch (SQLException e) {
             throw new LocalTransactionException(String.valueOf(e.getMessage()), e);

@@ -37,7 +37,7 @@ final class InDoubtRetryCheck {
                         && !AnnotatedElementUtils.hasAnnotation(method, Idempotent.class)
                         && isEnabled(retryable, beans))
                 .ifPresent(any -> ApplicationProblems.of(beans)
-                        .report(
+                        .reportAtStartup(
                                 TransactionProblem.RETRY_IN_DOUBT,
                                 ClassUtils.getQualifiedMethodName(method, type),
                                 TransactionInDoubtException.class.getName()));

@@ -2,6 +2,7 @@ package io.distlock.txn.autoconfigure.joined;
 
 import io.distlock.spring.LibraryInternals;
 import java.util.function.Predicate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.incrementer.AbstractColumnMaxValueIncrementer;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -60,9 +61,13 @@ final class CallStack {
                 > 1;
     }
 
-    /** MyBatis commits by itself unless it sees a transaction. */
-    static boolean includesMyBatis() {
-        return includes(type -> type.getName().startsWith("org.mybatis."));
+    /** These leave the commit to the transaction that they see, as do all users of {@link DataSourceUtils}. */
+    static boolean includesPersistenceFramework() {
+        return includes(type -> type == DataSourceUtils.class
+                || type.getName().startsWith("org.mybatis.")
+                || type.getName().startsWith("org.apache.ibatis.")
+                || type.getName().startsWith("org.springframework.orm.")
+                || type.getName().startsWith("org.hibernate."));
     }
 
     private static boolean includes(Predicate<Class<?>> library) {

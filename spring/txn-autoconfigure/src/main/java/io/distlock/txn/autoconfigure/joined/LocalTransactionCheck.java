@@ -1,9 +1,9 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.txn.engine.TransactionProblems;
 import io.distlock.txn.sql.SqlEffect;
 import io.distlock.txn.xa.JoinedPool;
@@ -18,7 +18,6 @@ final class LocalTransactionCheck implements LocalTransactionObserver {
     private final Transaction transaction;
     private final TransactionProblems problems;
     private final LocalTransactionStack locals;
-    private final Set<Handle> withJoinedWrites = new HashSet<>();
     private final Set<Handle> withIndependentWrites = new HashSet<>();
 
     LocalTransactionCheck(Transaction transaction, LocalTransactionStack locals) {
@@ -32,9 +31,6 @@ final class LocalTransactionCheck implements LocalTransactionObserver {
         Handle handle = execution.handle();
         if (execution.isInBranch()) {
             ManualBindingCheck.executing(execution.text());
-            if (!handle.isAutoCommit() && execution.text().writes()) {
-                withJoinedWrites.add(handle);
-            }
         } else if (!handle.isJoining() && !handle.isIsolated()) {
             boolean mayWrite = execution.text().effect() != SqlEffect.READ && !handle.isReadOnly();
             if (locals.isInExempt()
@@ -58,11 +54,7 @@ final class LocalTransactionCheck implements LocalTransactionObserver {
 
     @Override
     public void localEnding(Handle handle, End end) {
-        boolean hadJoinedWrites = withJoinedWrites.remove(handle);
-        boolean hadIndependentWrites = withIndependentWrites.remove(handle);
-        if (end == End.CLOSE && (hadJoinedWrites || hadIndependentWrites) && !CallStack.includesMyBatis()) {
-            problems.reportAtCommitWithName(JoinedProblem.CLOSED_WITHOUT_COMMIT, nameOf(handle.pool()));
-        }
+        withIndependentWrites.remove(handle);
     }
 
     @Override

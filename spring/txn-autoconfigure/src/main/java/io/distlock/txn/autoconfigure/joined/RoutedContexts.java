@@ -44,7 +44,7 @@ final class RoutedContexts extends EntityManagerHolder implements TransactionSyn
     /**
      * Leaves Spring's holder in place if there are neither routes nor tenants.
      *
-     * @param unknownRoute called if the context already has entities, whose route was not observed
+     * @param unknownRoute called if the context already has new entities, whose route was not observed
      */
     static RoutedContexts install(EntityManagerHolder original, Runnable unknownRoute) {
         EntityManagerFactory factory = TransactionSynchronizationManager.getResourceMap().entrySet().stream()
@@ -57,7 +57,9 @@ final class RoutedContexts extends EntityManagerHolder implements TransactionSyn
         Key key = routed.currentKey();
         routed.contexts.put(key, routed.first);
         if (!key.equals(UNROUTED)) {
-            if (key.pool() != null && !DetachedEntities.managedBy(routed.first).isEmpty()) {
+            if (key.pool() != null
+                    && DetachedEntities.managedBy(routed.first).stream()
+                            .anyMatch(managed -> !managed.getValue().isExistsInDatabase())) {
                 unknownRoute.run();
             }
             routed.setSynchronizedWithTransaction(true);

@@ -41,6 +41,7 @@ final class SpringLocalTransactions implements VerifiedTransactions {
         this.dataSource = dataSource;
         this.home = home;
         this.replication = new ReplicationCheck(name, dataSource, problems);
+        replication.checkAtStartup(manager);
     }
 
     @Override

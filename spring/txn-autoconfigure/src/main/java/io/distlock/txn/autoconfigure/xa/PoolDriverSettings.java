@@ -2,10 +2,12 @@ package io.distlock.txn.autoconfigure.xa;
 
 import io.distlock.diagnostics.catalog.JtaProblem;
 import io.distlock.spring.settings.ApplicationProblems;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import javax.sql.XADataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceProperties;
@@ -19,13 +21,17 @@ import org.springframework.boot.jdbc.autoconfigure.XADataSourceAutoConfiguration
  */
 record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
 
-    /** Applies them before the first connection. Those that cannot apply only warn, because drivers also ignore unknown names. */
+    private static final Pattern TLS =
+            Pattern.compile("(?i)(?<!cla|acce)ssl|tls|truststore|keystore|certificate|^encrypt$");
+
+    /** Applies them before the first connection. Except for TLS, those that cannot apply only warn, because drivers also ignore unknown names. */
     void apply(String bean, XADataSource database, Properties properties) {
         if (properties.isEmpty()) {
             return;
         }
         if (!isCreatedByBoot(bean)) {
             ApplicationProblems.of(beans).report(JtaProblem.POOL_PROPERTIES_UNUSED, bean, properties.keySet());
+            rejectTls(bean, properties.keySet());
             return;
         }
         JdbcConnectionDetails details = beans.getBean(JdbcConnectionDetails.class);
@@ -48,6 +54,15 @@ record PoolDriverSettings(ConfigurableListableBeanFactory beans) {
                             ignored,
                             bean,
                             database.getClass().getName());
+            rejectTls(bean, ignored);
+        }
+    }
+
+    private void rejectTls(String bean, Collection<?> ignored) {
+        List<String> names =
+                ignored.stream().map(String::valueOf).filter(TLS.asPredicate()).toList();
+        if (!names.isEmpty()) {
+            ApplicationProblems.of(beans).reportAtStartup(JtaProblem.TLS_PROPERTY_IGNORED, names, bean);
         }
     }
 

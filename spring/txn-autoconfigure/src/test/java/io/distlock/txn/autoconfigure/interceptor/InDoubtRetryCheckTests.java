@@ -32,7 +32,14 @@ class InDoubtRetryCheckTests {
             .withPropertyValues("distlock.txn.log.type=memory", "distlock.txn.log.memory.allowed=true");
 
     @Test
-    void retriesOfAnUnknownOutcomeWarn() {
+    void retriesOfAnUnknownOutcomeFailStartup() {
+        runner.withUserConfiguration(Enabled.class, Unsafe.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining(TransactionProblem.RETRY_IN_DOUBT.tag()));
+    }
+
+    @Test
+    void eachRetryOfAnUnknownOutcomeIsReported() {
         assertReports(3, Enabled.class, Unsafe.class);
     }
 
@@ -47,15 +54,17 @@ class InDoubtRetryCheckTests {
     }
 
     private void assertReports(long expected, Class<?>... beans) {
-        runner.withUserConfiguration(beans).run(context -> {
-            AtomicLong reports = new AtomicLong();
-            ApplicationProblems.of(context.getBeanFactory())
-                    .counts()
-                    .observe((key, count) ->
-                            reports.addAndGet(key.problem().equals(TransactionProblem.RETRY_IN_DOUBT) ? count : 0));
+        runner.withPropertyValues("distlock.strict=false")
+                .withUserConfiguration(beans)
+                .run(context -> {
+                    AtomicLong reports = new AtomicLong();
+                    ApplicationProblems.of(context.getBeanFactory())
+                            .counts()
+                            .observe((key, count) -> reports.addAndGet(
+                                    key.problem().equals(TransactionProblem.RETRY_IN_DOUBT) ? count : 0));
 
-            assertThat(reports).hasValue(expected);
-        });
+                    assertThat(reports).hasValue(expected);
+                });
     }
 
     @EnableResilientMethods

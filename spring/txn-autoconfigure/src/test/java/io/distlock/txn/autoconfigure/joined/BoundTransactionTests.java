@@ -1,12 +1,12 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import io.distlock.devservers.TestTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_SUPPORTS;
 
+import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.txn.Outcome;
@@ -32,7 +32,8 @@ class BoundTransactionTests {
     static final SharedApplication app = SharedApplication.joined();
 
     private static final String INSERT = "INSERT INTO note VALUES ('a')";
-    private static final TransactionOptions ORDER = TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT);
+    private static final TransactionOptions ORDER =
+            TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT);
 
     enum Write {
         PREPARED,

@@ -1,7 +1,5 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
-import java.util.function.Consumer;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.database;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
@@ -19,6 +17,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -35,12 +34,14 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Arrangements of pools, routers and wrappers either join, or say that they do not. */
@@ -271,7 +272,7 @@ class JoinedDataSourcesTests {
     }
 
     @Test
-    void replacedTargetOfAWrapperIsReported(CapturedOutput output) {
+    void replacedTargetOfAWrapperIsRejected(CapturedOutput output) {
         DelegatingDataSource wrapper = new DelegatingDataSource(east);
 
         service.withBean("dataSource", DataSource.class, () -> wrapper).run(context -> {
@@ -279,9 +280,11 @@ class JoinedDataSourcesTests {
             assertThat(output).doesNotContain(JoinedProblem.REPLACED_TARGET.tag());
 
             wrapper.setTargetDataSource(west);
-            rollBack(context, () -> insert(wrapper, "b"));
 
-            assertThat(output).contains(JoinedProblem.REPLACED_TARGET.tag(), "DataSource 'dataSource'");
+            assertThatThrownBy(() -> commit(context, () -> insert(wrapper, "b")))
+                    .hasMessageContainingAll(JoinedProblem.REPLACED_TARGET.tag(), "DataSource 'dataSource'");
+            assertThat(notes(west)).isEmpty();
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
         });
     }
 
@@ -305,7 +308,7 @@ class JoinedDataSourcesTests {
     }
 
     @Test
-    void closeWithoutCommitIsReported(CapturedOutput output) {
+    void templateOnAPoolWithoutAutoCommitLeavesTheCommitToTheTransaction() {
         HikariDataSource pool = new HikariDataSource();
         pool.setDataSource(east);
         pool.setAutoCommit(false);
@@ -314,7 +317,6 @@ class JoinedDataSourcesTests {
                 .run(context -> commit(context, () -> insert(context.getBean(DataSource.class), "a")));
 
         assertThat(notes(east)).containsExactly("a");
-        assertThat(output).contains(JoinedProblem.CLOSED_WITHOUT_COMMIT.tag(), "'order:dataSource'");
     }
 
     @Test
@@ -335,7 +337,8 @@ class JoinedDataSourcesTests {
                 .run(context -> {
                     Consumer<String> insertIntoAll = name -> List.of(
                                     context.getBean("orders", JdbcTemplate.class),
-                                    context.getBean(NamedParameterJdbcTemplate.class).getJdbcTemplate(),
+                                    context.getBean(NamedParameterJdbcTemplate.class)
+                                            .getJdbcTemplate(),
                                     context.getBean("audit", JdbcTemplate.class))
                             .forEach(jdbc -> jdbc.update("INSERT INTO note VALUES (?)", name));
 

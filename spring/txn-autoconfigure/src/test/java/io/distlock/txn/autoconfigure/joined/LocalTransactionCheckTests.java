@@ -25,12 +25,13 @@ class LocalTransactionCheckTests {
     @RegisterExtension
     static final SharedApplication app = SharedApplication.joined()
             .with(Databases.class)
-            .withProperties("distlock.txn.xa.non-xa-data-sources=audit", "distlock.strict=false")
-            .rejecting(JoinedProblem.CLOSED_WITHOUT_COMMIT);
+            .withProperties("distlock.txn.xa.non-xa-data-sources=audit", "distlock.strict=false");
 
     @Test
-    void writeThatIsClosedWithoutACommitIsRejected() {
-        app.assertRejects(JoinedProblem.CLOSED_WITHOUT_COMMIT, () -> runAndClose("INSERT INTO note VALUES ('a')"));
+    void writeThatIsClosedWithoutACommitRollsBackAsInThePool() {
+        app.commit(() -> runAndClose("INSERT INTO note VALUES ('a')"));
+
+        assertThat(app.notes()).isEmpty();
 
         HikariDataSource manual = app.context().getBean("manual", HikariDataSource.class);
         assertThat(manual.getHikariPoolMXBean().getActiveConnections()).isZero();

@@ -230,6 +230,24 @@ class MethodContextsTests {
         assertThat(output).contains(JoinedProblem.ROUTE_OF_CALLBACK.tag());
     }
 
+    /** As in one enclosing transaction. */
+    @Test
+    void callbackUsesTheRouteAtTheEndOfTheTransaction() {
+        inTransaction((entities, local) -> {
+            router.select("west");
+            local.executeWithoutResult(status ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            jdbc.update("INSERT INTO account VALUES (2, 0, 'callback')");
+                        }
+                    }));
+            router.select("east");
+        });
+
+        assertThat(accounts(east)).contains("callback 0");
+    }
+
     private static Account added() {
         Account added = new Account();
         added.state = "added";

@@ -6,6 +6,7 @@ import static io.distlock.txn.autoconfigure.joined.JoinedApplication.insert;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.notes;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.diagnostics.catalog.JoinedProblem;
@@ -61,16 +62,16 @@ class PoolIdentityTests {
     }
 
     @Test
-    void sessionStateWithoutATransactionIsReported(CapturedOutput output) {
+    void sessionStateWithoutATransactionIsRejected(CapturedOutput output) {
         managing(east).run(context -> {
             JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
             commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SELECT 1")));
             assertOneSession(context, Propagation.REQUIRES_NEW);
             assertThat(output).doesNotContain(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
 
-            commit(context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SET @n = 7")));
-
-            assertThat(output).contains(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
+            assertThatThrownBy(() -> commit(
+                            context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SET @n = 7"))))
+                    .hasMessageContaining(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
         });
     }
 

@@ -1,10 +1,10 @@
 package io.distlock.txn.autoconfigure.joined;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.commit;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.rollBack;
 import static io.distlock.txn.autoconfigure.joined.JoinedApplication.runner;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -104,10 +104,14 @@ class ProgrammaticCacheTests {
     void entryOfALookupIsNoLock() {
         Cache stock = new ConcurrentMapCache("stock");
 
-        with(stock).withUserConfiguration(Lookups.class).run(context -> commit(
-                context,
-                () -> underEntry(
-                        context, stock, () -> JoinedApplication.insert(context.getBean(DataSource.class), "a"))));
+        with(stock)
+                .withUserConfiguration(Lookups.class)
+                .run(context -> commit(
+                        context,
+                        () -> underEntry(
+                                context,
+                                stock,
+                                () -> JoinedApplication.insert(context.getBean(DataSource.class), "a"))));
 
         assertThat(stock.get("a")).isNull();
     }
@@ -117,13 +121,15 @@ class ProgrammaticCacheTests {
     void commitEvictsAPutOnlyIfAnotherRequestHasOverwrittenIt(boolean isOverwritten) {
         Cache stock = new ConcurrentMapCache("stock");
 
-        with(stock).withUserConfiguration(Lookups.class).run(context -> commit(context, () -> {
-            JoinedApplication.insert(context.getBean(DataSource.class), "new");
-            context.getBean(CacheManager.class).getCache("stock").put("a", List.of(9));
-            if (isOverwritten) {
-                stock.put("a", List.of(10));
-            }
-        }));
+        with(stock)
+                .withUserConfiguration(Lookups.class)
+                .run(context -> commit(context, () -> {
+                    JoinedApplication.insert(context.getBean(DataSource.class), "new");
+                    context.getBean(CacheManager.class).getCache("stock").put("a", List.of(9));
+                    if (isOverwritten) {
+                        stock.put("a", List.of(10));
+                    }
+                }));
 
         assertThat(stock.get("a", Object.class)).isEqualTo(isOverwritten ? null : List.of(9));
     }

@@ -19,6 +19,7 @@ import io.distlock.txn.xa.XaSynchronizationRegistry;
 import io.distlock.txn.xa.XaTransactionManager;
 import jakarta.transaction.Synchronization;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
@@ -101,16 +102,32 @@ class JtaCompatibilityTests {
 
     @Test
     void driverPropertyThatCannotApplyIsReportedWithoutItsValue(CapturedOutput output) {
-        runner.withPropertyValues(DRIVER + "sslpassword=hidden", DRIVER + "description=orders")
+        runner.withPropertyValues(DRIVER + "accessLevel=hidden", DRIVER + "description=orders")
                 .run(context -> {
                     assertThat(context.getBean(DataSource.class)
                                     .unwrap(JdbcDataSource.class)
                                     .getDescription())
                             .isEqualTo("orders");
                     assertThat(output)
-                            .contains(JtaProblem.DRIVER_PROPERTY_IGNORED.tag(), "[sslpassword]")
+                            .contains(JtaProblem.DRIVER_PROPERTY_IGNORED.tag(), "[accessLevel]")
                             .doesNotContain("hidden");
                 });
+    }
+
+    @Test
+    void tlsPropertyThatCannotApplyFailsStartupWithoutItsValue(CapturedOutput output) {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID());
+        XADataSource own = mock(XADataSource.class, delegatesTo(database));
+
+        for (ApplicationContextRunner each : List.of(runner, runner.withBean(XADataSource.class, () -> own))) {
+            each.withPropertyValues(DRIVER + "sslpassword=hidden").run(context -> assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContainingAll(JtaProblem.TLS_PROPERTY_IGNORED.tag(), "[sslpassword]")
+                    .hasMessageNotContaining("hidden"));
+        }
+        assertThat(output).doesNotContain("hidden");
     }
 
     @Test

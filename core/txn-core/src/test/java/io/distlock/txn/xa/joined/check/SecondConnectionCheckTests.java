@@ -1,6 +1,7 @@
 package io.distlock.txn.xa.joined.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.LoggedProblems;
@@ -35,11 +36,11 @@ class SecondConnectionCheckTests {
 
         second.run(check, WRITE);
 
-        assertThat(logged.of(JoinedProblem.SECOND_CONNECTION_COMMIT)).hasSize(1);
+        assertThat(logged.of(JoinedProblem.SECOND_CONNECTION_WRITE)).hasSize(1);
     }
 
     @Test
-    void secondLocalTransactionIsReportedOnlyIfItCommitsAWrite() throws SQLException {
+    void secondLocalTransactionIsRejectedOnlyIfItCommitsAWrite() throws SQLException {
         first.autoCommit = false;
         second.autoCommit = false;
         first.run(check, WRITE);
@@ -49,8 +50,9 @@ class SecondConnectionCheckTests {
         assertThat(logged.all()).isEmpty();
 
         second.run(check, WRITE);
-        check.localEnding(second, End.COMMIT);
 
-        assertThat(logged.of(JoinedProblem.SECOND_CONNECTION_COMMIT)).hasSize(1);
+        assertThatThrownBy(() -> check.localEnding(second, End.COMMIT))
+                .hasMessageContaining(JoinedProblem.SECOND_CONNECTION_COMMIT.tag());
+        assertThat(rig.transaction().rollbackCause()).isPresent();
     }
 }

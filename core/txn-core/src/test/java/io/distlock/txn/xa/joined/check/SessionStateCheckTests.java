@@ -1,10 +1,12 @@
 package io.distlock.txn.xa.joined.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.LoggedProblems;
 import io.distlock.txn.xa.joined.JoinedRig;
+import io.distlock.txn.xa.joined.StatementObserver.End;
 import io.distlock.txn.xa.joined.StatementObserver.SessionDifference;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -50,14 +52,20 @@ class SessionStateCheckTests {
     }
 
     @Test
-    void localSettingIsReportedIfItsNameIsAParameter() throws SQLException {
+    void localSettingWhoseNameIsAParameterIsRejectedOnlyOnceItOutlastsItsTransaction() throws SQLException {
         handle.autoCommit = false;
         handle.run(check, "SELECT set_config('app.tenant', ?, true)");
-        assertThat(logged.all()).isEmpty();
-
+        check.localEnding(handle, End.COMMIT);
         handle.run(check, "SELECT set_config(?, ?, true)");
+        check.localEnding(handle, End.ROLLBACK);
+        handle.run(check, "SELECT set_config(?, ?, true)");
+        handle.run(check, "UPDATE counter SET amount = 1");
+        check.localEnding(handle, End.COMMIT);
+        handle.run(check, "INSERT INTO distlock_txn_branch VALUES (?)");
+        new FakeHandle(rig.otherPool()).run(check, "SELECT amount FROM counter");
 
-        assertThat(logged.of(JoinedProblem.HIDDEN_LOCAL_SETTING)).hasSize(1);
+        assertThatThrownBy(() -> handle.run(check, "SELECT amount FROM counter"))
+                .hasMessageContaining(JoinedProblem.HIDDEN_LOCAL_SETTING.tag());
     }
 
     @Test
@@ -78,20 +86,21 @@ class SessionStateCheckTests {
         handle.run(check, "SELECT price_of(1)");
         assertThat(logged.all()).isEmpty();
 
-        handle.run(check, sql);
-
-        assertThat(logged.of(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION)).hasSize(1);
+        assertThatThrownBy(() -> handle.run(check, sql))
+                .hasMessageContaining(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "SET_AND_SET_LOCAL, SET_AND_SET_LOCAL",
-        "SCHEMA_SELECTED_TWICE, SCHEMA_SELECTED_TWICE",
-        "STATE_SPLIT, SESSION_STATE_SPLIT"
-    })
+    @CsvSource({"SET_AND_SET_LOCAL, SET_AND_SET_LOCAL", "STATE_SPLIT, SESSION_STATE_SPLIT"})
     void eachDifferenceHasItsProblem(SessionDifference difference, JoinedProblem problem) {
         check.sessionDiffers(difference);
 
-        assertThat(logged.of(problem)).hasSize(1);
+        assertThat(logged.all()).singleElement().asString().contains(problem.tag());
+    }
+
+    @Test
+    void schemaThatIsSelectedTwiceIsRejectedAtOnce() {
+        assertThatThrownBy(() -> check.sessionDiffers(SessionDifference.SCHEMA_SELECTED_TWICE))
+                .hasMessageContaining(JoinedProblem.SCHEMA_SELECTED_TWICE.tag());
     }
 }
