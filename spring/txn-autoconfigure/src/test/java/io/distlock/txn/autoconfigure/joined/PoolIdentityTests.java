@@ -13,6 +13,7 @@ import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.autoconfigure.VisibleWarnings;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +71,9 @@ class PoolIdentityTests {
             assertThat(output).doesNotContain(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
 
             assertThatThrownBy(() -> commit(
-                            context, () -> in(context, Propagation.NOT_SUPPORTED, () -> jdbc.execute("SET @n = 7"))))
+                            context,
+                            () -> in(context, Propagation.NOT_SUPPORTED, () -> List.of("SET @n = 7", "SELECT @n")
+                                    .forEach(jdbc::execute))))
                     .hasMessageContaining(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
         });
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionStateCheckTests {
 
@@ -79,14 +78,20 @@ class SessionStateCheckTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET search_path = tenant", "SELECT lastval()"})
-    void sessionStateOfIndependentWorkIsReportedOnlyWithoutALocalTransaction(String sql) throws SQLException {
-        handle.joining = false;
-        handle.run(new SessionStateCheck(rig.problems(), () -> false), sql);
-        handle.run(check, "SELECT price_of(1)");
-        assertThat(logged.all()).isEmpty();
+    @CsvSource({"SET search_path = tenant, SELECT 1", "INSERT INTO counter VALUES (1), SELECT lastval()"})
+    void sessionStateOfIndependentWorkIsRejectedOnlyIfAnotherHandleNeedsIt(String creating, String using)
+            throws SQLException {
+        SessionStateCheck inLocalTransaction = new SessionStateCheck(rig.problems(), () -> false);
+        independent().run(inLocalTransaction, creating);
+        independent().run(inLocalTransaction, using);
+        FakeHandle kept = independent();
+        kept.run(check, creating);
+        kept.run(check, using);
+        independent().run(check, "SELECT price_of(1)");
 
-        assertThatThrownBy(() -> handle.run(check, sql))
+        independent().run(check, creating);
+
+        assertThatThrownBy(() -> independent().run(check, using))
                 .hasMessageContaining(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
     }
 
@@ -102,5 +107,11 @@ class SessionStateCheckTests {
     void schemaThatIsSelectedTwiceIsRejectedAtOnce() {
         assertThatThrownBy(() -> check.sessionDiffers(SessionDifference.SCHEMA_SELECTED_TWICE))
                 .hasMessageContaining(JoinedProblem.SCHEMA_SELECTED_TWICE.tag());
+    }
+
+    private FakeHandle independent() {
+        FakeHandle other = new FakeHandle(rig.pool());
+        other.joining = false;
+        return other;
     }
 }
