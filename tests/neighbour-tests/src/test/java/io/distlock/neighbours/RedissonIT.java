@@ -134,16 +134,16 @@ class RedissonIT {
                     TransactionOptions order = TransactionOptions.of("order").withTimeout(TestTimeout.LIMIT);
                     RLock lock = context.getBean(RedissonClient.class).getLock("stock");
                     JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-                    jdbc.execute("CREATE TABLE note (name VARCHAR(20))");
+                    jdbc.execute("CREATE TABLE sale (name VARCHAR(20))");
 
                     assertThatThrownBy(() -> coordinator.run(
-                                    order, () -> under(lock, () -> jdbc.update("INSERT INTO note VALUES ('inside')"))))
+                                    order, () -> under(lock, () -> jdbc.update("INSERT INTO sale VALUES ('inside')"))))
                             .hasStackTraceContaining(TransactionProblem.OTHER_LOCK_LIBRARY.tag());
                     under(
                             lock,
-                            () -> coordinator.run(order, () -> jdbc.update("INSERT INTO note VALUES ('enclosed')")));
+                            () -> coordinator.run(order, () -> jdbc.update("INSERT INTO sale VALUES ('enclosed')")));
 
-                    assertThat(jdbc.queryForList("SELECT name FROM note", String.class))
+                    assertThat(jdbc.queryForList("SELECT name FROM sale", String.class))
                             .containsExactly("enclosed");
                     assertThat(lock.isLocked()).isFalse();
                 });
