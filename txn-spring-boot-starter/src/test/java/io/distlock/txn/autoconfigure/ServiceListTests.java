@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
-import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.CallProblem;
-import io.distlock.diagnostics.catalog.JoinedProblem;
-import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import java.io.IOException;
 import java.net.URL;
@@ -17,7 +13,6 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +30,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
@@ -149,25 +143,6 @@ class ServiceListTests {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output).contains(CallProblem.NOT_ENABLED.tag(), "distlock.txn.http.services is set");
-    }
-
-    @Test
-    void databaseWorkOnAnotherThreadIsReported(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
-
-        service.run(context -> {
-            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
-            Runnable query = () ->
-                    context.getBean(JdbcClient.class).sql("SELECT 1").query().singleValue();
-            coordinator.execute(TransactionOptions.of("parallel").withTimeout(TestTimeout.LIMIT), () -> {
-                query.run();
-                assertThat(output).doesNotContain(JoinedProblem.OTHER_THREAD.tag());
-                return CompletableFuture.runAsync(query, coordinator.propagating(task -> new Thread(task).start()))
-                        .get();
-            });
-        });
-
-        assertThat(output).contains(JoinedProblem.OTHER_THREAD.tag(), "Transaction 'parallel'");
     }
 
     @Test

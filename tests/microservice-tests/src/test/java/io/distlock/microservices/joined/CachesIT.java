@@ -3,7 +3,6 @@ package io.distlock.microservices.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distlock.diagnostics.catalog.CacheProblem;
 import io.distlock.microservices.Cluster;
 import io.distlock.microservices.ServiceMode;
 import java.util.HashMap;
@@ -17,13 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -241,20 +237,20 @@ class CachesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"JOINED_INITIATOR", "JTA_CALL"})
-    @ExtendWith(OutputCaptureExtension.class)
-    void transactionAwareEvictionOfTheOnlyCopyIsImmediateAndReported(Place where, CapturedOutput output) {
+    @EnumSource
+    void transactionAwareEvictionOfTheOnlyCopyFollowsTheOutcome(Place where) {
         use(where);
-        cache("aware", "vouchers").put(id, "old");
-
-        rollBack(() -> stock.locally(() -> {
+        cache("aware", "vouchers").put(id, "voucher");
+        Runnable redeem = () -> stock.locally(() -> {
+            stock.take(id);
             cache("aware", "vouchers").evict(id);
-            assertThat(elsewhere(() -> cache("aware", "vouchers").putIfAbsent(id, "theirs") == null))
-                    .isTrue();
-            assertThat(cache("aware", "vouchers").putIfAbsent(id, "mine")).isNotNull();
-        }));
+        });
 
-        assertThat(output).contains(CacheProblem.EVICTION_BEFORE_OUTCOME.tag());
+        rollBack(redeem);
+        assertThat(cache("aware", "vouchers").get(id)).isNotNull();
+
+        commit(redeem, () -> {});
+        Cluster.eventually(() -> assertThat(cache("aware", "vouchers").get(id)).isNull());
     }
 
     private void use(Place where) {

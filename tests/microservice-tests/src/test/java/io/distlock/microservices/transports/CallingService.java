@@ -3,6 +3,7 @@ package io.distlock.microservices.transports;
 import com.google.protobuf.StringValue;
 import io.distlock.microservices.RecordingService;
 import io.distlock.txn.DistributedTransaction;
+import io.distlock.txn.Propagation;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.transport.ServiceBranches;
 import io.grpc.CallOptions;
@@ -171,7 +172,7 @@ class CallingService {
             this.beans = beans;
         }
 
-        @DistributedTransaction
+        @DistributedTransaction(propagation = Propagation.REQUIRES_NEW)
         public @Nullable String call(Client client, String id) {
             return client.call(beans, id);
         }

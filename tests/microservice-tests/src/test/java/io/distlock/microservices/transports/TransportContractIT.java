@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
@@ -409,10 +410,13 @@ class TransportContractIT {
     }
 
     @Test
-    void cachedValueIsReportedWithoutTheMarkerTable(CapturedOutput output) throws Exception {
+    void cachedValueIsEvictedAndReportedWithoutTheMarkerTable(CapturedOutput output) throws Exception {
         inTransaction(() -> Client.REST_CLIENT.call(order, "cached" + id));
 
         Cluster.eventually(() -> assertThat(output).contains(CacheProblem.UNKNOWN_OUTCOME.tag()));
+        Cluster.eventually(() -> assertThat(
+                        stock.getBean(CacheManager.class).getCache("calls").get("cached" + id))
+                .isNull());
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -301,7 +303,7 @@ class JoinedDataSourcesTests {
     }
 
     @Test
-    void replacedTargetOfAWrapperIsReported(CapturedOutput output) {
+    void replacedTargetOfAWrapperIsRejected(CapturedOutput output) {
         DelegatingDataSource wrapper = new DelegatingDataSource(east);
 
         service.withBean("dataSource", DataSource.class, () -> wrapper).run(context -> {
@@ -309,9 +311,11 @@ class JoinedDataSourcesTests {
             assertThat(output).doesNotContain(JoinedProblem.REPLACED_TARGET.tag());
 
             wrapper.setTargetDataSource(west);
-            rollBack(context, () -> insert(wrapper, "b"));
 
-            assertThat(output).contains(JoinedProblem.REPLACED_TARGET.tag(), "DataSource 'dataSource'");
+            assertThatThrownBy(() -> commit(context, () -> insert(wrapper, "b")))
+                    .hasMessageContainingAll(JoinedProblem.REPLACED_TARGET.tag(), "DataSource 'dataSource'");
+            assertThat(notes(west)).isEmpty();
+            assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
         });
     }
 
@@ -335,7 +339,7 @@ class JoinedDataSourcesTests {
     }
 
     @Test
-    void closeWithoutCommitIsReported(CapturedOutput output) {
+    void templateOnAPoolWithoutAutoCommitLeavesTheCommitToTheTransaction() {
         HikariDataSource pool = new HikariDataSource();
         pool.setDataSource(east);
         pool.setAutoCommit(false);
@@ -344,7 +348,6 @@ class JoinedDataSourcesTests {
                 .run(context -> commit(context, () -> insert(context.getBean(DataSource.class), "a")));
 
         assertThat(notes(east)).containsExactly("a");
-        assertThat(output).contains(JoinedProblem.CLOSED_WITHOUT_COMMIT.tag(), "'order:dataSource'");
     }
 
     @Test
@@ -352,6 +355,32 @@ class JoinedDataSourcesTests {
         service.withBean("pool", DataSource.class, () -> east)
                 .withUserConfiguration(ViewOfPool.class)
                 .run(context -> assertThat(output).contains(JoinedProblem.SHARED_RESOURCE_KEY.tag()));
+    }
+
+    @Test
+    void poolInsideATemplateBeanJoinsUnlessItIsExempt(CapturedOutput output) {
+        DataSource audit = database();
+
+        service.withBean("orders", JdbcTemplate.class, () -> new JdbcTemplate(east))
+                .withBean("stock", NamedParameterJdbcTemplate.class, () -> new NamedParameterJdbcTemplate(west))
+                .withBean("audit", JdbcTemplate.class, () -> new JdbcTemplate(audit))
+                .withPropertyValues("distlock.txn.xa.non-xa-data-sources=audit")
+                .run(context -> {
+                    Consumer<String> insertIntoAll = name -> List.of(
+                                    context.getBean("orders", JdbcTemplate.class),
+                                    context.getBean(NamedParameterJdbcTemplate.class)
+                                            .getJdbcTemplate(),
+                                    context.getBean("audit", JdbcTemplate.class))
+                            .forEach(jdbc -> jdbc.update("INSERT INTO note VALUES (?)", name));
+
+                    rollBack(context, () -> insertIntoAll.accept("a"));
+                    commit(context, () -> insertIntoAll.accept("b"));
+                });
+
+        assertThat(notes(east)).containsExactly("b");
+        assertThat(notes(west)).containsExactly("b");
+        assertThat(notes(audit)).containsExactly("a", "b");
+        assertThat(output).doesNotContain(JoinedProblem.UNKNOWN_POOL.tag());
     }
 
     private void assertThatOnlyWestIsExempt(ApplicationContext context) {

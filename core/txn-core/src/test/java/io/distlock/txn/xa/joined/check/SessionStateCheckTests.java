@@ -1,17 +1,18 @@
 package io.distlock.txn.xa.joined.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.txn.LoggedProblems;
 import io.distlock.txn.xa.joined.JoinedRig;
+import io.distlock.txn.xa.joined.StatementObserver.End;
 import io.distlock.txn.xa.joined.StatementObserver.SessionDifference;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionStateCheckTests {
 
@@ -50,14 +51,20 @@ class SessionStateCheckTests {
     }
 
     @Test
-    void localSettingIsReportedIfItsNameIsAParameter() throws SQLException {
+    void localSettingWhoseNameIsAParameterIsRejectedOnlyOnceItOutlastsItsTransaction() throws SQLException {
         handle.autoCommit = false;
         handle.run(check, "SELECT set_config('app.tenant', ?, true)");
-        assertThat(logged.all()).isEmpty();
-
+        check.localEnding(handle, End.COMMIT);
         handle.run(check, "SELECT set_config(?, ?, true)");
+        check.localEnding(handle, End.ROLLBACK);
+        handle.run(check, "SELECT set_config(?, ?, true)");
+        handle.run(check, "UPDATE counter SET amount = 1");
+        check.localEnding(handle, End.COMMIT);
+        handle.run(check, "INSERT INTO distlock_txn_branch VALUES (?)");
+        new FakeHandle(rig.otherPool()).run(check, "SELECT amount FROM counter");
 
-        assertThat(logged.of(JoinedProblem.HIDDEN_LOCAL_SETTING)).hasSize(1);
+        assertThatThrownBy(() -> handle.run(check, "SELECT amount FROM counter"))
+                .hasMessageContaining(JoinedProblem.HIDDEN_LOCAL_SETTING.tag());
     }
 
     @Test
@@ -71,27 +78,40 @@ class SessionStateCheckTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET search_path = tenant", "SELECT lastval()"})
-    void sessionStateOfIndependentWorkIsReportedOnlyWithoutALocalTransaction(String sql) throws SQLException {
-        handle.joining = false;
-        handle.run(new SessionStateCheck(rig.problems(), () -> false), sql);
-        handle.run(check, "SELECT price_of(1)");
-        assertThat(logged.all()).isEmpty();
+    @CsvSource({"SET search_path = tenant, SELECT 1", "INSERT INTO counter VALUES (1), SELECT lastval()"})
+    void sessionStateOfIndependentWorkIsRejectedOnlyIfAnotherHandleNeedsIt(String creating, String using)
+            throws SQLException {
+        SessionStateCheck inLocalTransaction = new SessionStateCheck(rig.problems(), () -> false);
+        independent().run(inLocalTransaction, creating);
+        independent().run(inLocalTransaction, using);
+        FakeHandle kept = independent();
+        kept.run(check, creating);
+        kept.run(check, using);
+        independent().run(check, "SELECT price_of(1)");
 
-        handle.run(check, sql);
+        independent().run(check, creating);
 
-        assertThat(logged.of(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION)).hasSize(1);
+        assertThatThrownBy(() -> independent().run(check, using))
+                .hasMessageContaining(JoinedProblem.SESSION_STATE_WITHOUT_TRANSACTION.tag());
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "SET_AND_SET_LOCAL, SET_AND_SET_LOCAL",
-        "SCHEMA_SELECTED_TWICE, SCHEMA_SELECTED_TWICE",
-        "STATE_SPLIT, SESSION_STATE_SPLIT"
-    })
+    @CsvSource({"SET_AND_SET_LOCAL, SET_AND_SET_LOCAL", "STATE_SPLIT, SESSION_STATE_SPLIT"})
     void eachDifferenceHasItsProblem(SessionDifference difference, JoinedProblem problem) {
         check.sessionDiffers(difference);
 
-        assertThat(logged.of(problem)).hasSize(1);
+        assertThat(logged.all()).singleElement().asString().contains(problem.tag());
+    }
+
+    @Test
+    void schemaThatIsSelectedTwiceIsRejectedAtOnce() {
+        assertThatThrownBy(() -> check.sessionDiffers(SessionDifference.SCHEMA_SELECTED_TWICE))
+                .hasMessageContaining(JoinedProblem.SCHEMA_SELECTED_TWICE.tag());
+    }
+
+    private FakeHandle independent() {
+        FakeHandle other = new FakeHandle(rig.pool());
+        other.joining = false;
+        return other;
     }
 }
