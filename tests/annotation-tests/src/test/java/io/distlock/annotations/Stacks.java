@@ -4,6 +4,7 @@ import io.distlock.lock.DistributedLock;
 import io.distlock.lock.LockMode;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.Idempotent;
+import io.distlock.txn.autoconfigure.manager.TransactionInDoubtException;
 import io.github.resilience4j.bulkhead.annotation.Bulkhead;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.annotation.RateLimiter;
@@ -87,7 +88,7 @@ class Stacks {
         @Retryable(backoff = @Backoff(1))
         void retryableWithRecover();
 
-        @org.springframework.resilience.annotation.Retryable(delay = 1)
+        @org.springframework.resilience.annotation.Retryable(delay = 1, excludes = TransactionInDoubtException.class)
         void retryableOfFramework();
 
         @CircuitBreaker(name = "order", fallbackMethod = "unavailable")
