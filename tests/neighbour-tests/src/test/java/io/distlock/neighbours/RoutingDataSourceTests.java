@@ -3,6 +3,7 @@ package io.distlock.neighbours;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.lock.DistributedLock;
 import io.distlock.txn.DistributedTransaction;
 import io.distlock.txn.TransactionCoordinator;
@@ -25,7 +26,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A database for each tenant, chosen by the thread, and another one for locks and decisions. */
@@ -72,8 +73,8 @@ class RoutingDataSourceTests {
     @Test
     void besideAnotherBranchItIsRefused() {
         assertThatThrownBy(() -> orders.order(book::write, "lamp"))
-                .isInstanceOf(IllegalTransactionStateException.class)
-                .hasMessageContaining("the decision log 'jdbc' is not in its database");
+                .isInstanceOf(UnexpectedRollbackException.class)
+                .hasMessageContaining(JoinedProblem.PREPARE_WITHOUT_SERVICES.tag());
 
         assertThat(jdbc.queryForList("SELECT text FROM entry", String.class)).isEmpty();
     }

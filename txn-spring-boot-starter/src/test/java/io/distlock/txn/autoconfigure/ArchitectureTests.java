@@ -39,7 +39,7 @@ class ArchitectureTests {
 
     @ArchTest
     static final ArchRule connectionModesDoNotKnowEachOther = slices().matching(
-                    "io.distlock.txn.autoconfigure.(joined|local|xa)")
+                    "io.distlock.txn.autoconfigure.(joined|xa)")
             .should()
             .notDependOnEachOther();
 
@@ -68,7 +68,6 @@ class ArchitectureTests {
                     "..jdbc..",
                     "..tcc..",
                     "..xa..",
-                    "..local..",
                     "..joined..",
                     "..database..",
                     "..idempotency..",
@@ -107,7 +106,7 @@ class ArchitectureTests {
     @ArchTest
     static final ArchRule classesThatCommitLeaveReportingToChecks = noClasses()
             .that()
-            .haveNameMatching(".*\\.(JoinedTransaction|LocalTransactionStack|JoinedScope|LocalTransactionBranch)")
+            .haveNameMatching(".*\\.(JoinedTransaction|LocalTransactionStack|JoinedScope)")
             .should()
             .dependOnClassesThat()
             .haveSimpleNameEndingWith("Problems");

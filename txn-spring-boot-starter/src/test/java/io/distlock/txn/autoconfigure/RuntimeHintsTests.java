@@ -17,7 +17,6 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
@@ -28,10 +27,8 @@ import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoCo
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.aot.TestContextAotGenerator;
-import org.springframework.util.ClassUtils;
 
 /** Ahead-of-time processing of a whole application. */
 @Tag("slow")
@@ -69,14 +66,6 @@ class RuntimeHintsTests {
                 .accepts(hints);
         assertThat(RuntimeHintsPredicates.reflection()
                         .onType(TypeReference.of("io.distlock.txn.log.DecisionCodec$Form")))
-                .accepts(hints);
-    }
-
-    @Test
-    void localManagersCanBeWrapped() {
-        assertThat(RuntimeHintsPredicates.proxies()
-                        .forInterfaces(AopProxyUtils.completeJdkProxyInterfaces(
-                                ClassUtils.getAllInterfacesForClass(JdbcTransactionManager.class))))
                 .accepts(hints);
     }
 
