@@ -270,31 +270,25 @@ public final class JoinedWork {
     }
 
     /**
-     * Ends the branches that have only read, if the only one with work cannot be prepared. It then commits in one phase. Called directly
-     * before the votes.
+     * Handles work in a pool that never prepares. If it is the only work of the coordinator, the branches that have only read end now, so that
+     * it commits in one phase. Otherwise, the transaction is doomed before any branch votes.
      */
-    public void leaveSoleWriter() {
-        if (!(transaction instanceof AdoptingTransaction adopting)
-                || context.isIncomingCall()
-                || !hasSoleUnpreparedWriter()) {
+    public void beforeVotes() {
+        Optional<JoinedBranch> writer = branches.values().stream()
+                .filter(JoinedBranch::hasWorkThatCannotPrepare)
+                .findFirst();
+        if (writer.isEmpty() || !(transaction instanceof AdoptingTransaction adopting)) {
             return;
         }
-        branches.values().forEach(branch -> branch.verifyAtEnd(true)); // includes the branch of the log's database
-        if (hasSoleUnpreparedWriter() && transaction.rollbackCause().isEmpty()) {
+        // The branch of the log's database has not been verified yet.
+        branches.values().stream().filter(branch -> !branch.isXa()).forEach(branch -> branch.verifyAtEnd(true));
+        if (context.isIncomingCall() || otherBranches() > 0 || sum(branch -> branch.hasWork() ? 1 : 0) > 1) {
+            writer.get().rejectPrepare();
+        } else if (transaction.rollbackCause().isEmpty()) {
             branches.values().stream()
                     .filter(branch -> !branch.hasWork())
                     .forEach(branch -> branch.endUnchanged(adopting));
         }
-    }
-
-    private boolean hasSoleUnpreparedWriter() {
-        return branches.size() > 1
-                && sum(branch -> branch.hasWork() ? 1 : 0) == 1
-                && branches.values().stream()
-                        .anyMatch(branch -> branch.hasWork()
-                                && branch.isXa()
-                                && !branch.pool().participant().canPrepare())
-                && otherBranches() == 0;
     }
 
     public Transaction transaction() {

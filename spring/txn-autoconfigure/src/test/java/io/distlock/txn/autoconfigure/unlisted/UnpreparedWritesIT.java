@@ -102,7 +102,7 @@ class UnpreparedWritesIT {
                             "distlock.txn.xa.non-xa-data-sources");
 
             assertThat(counts()).containsExactly(0, 0, 0);
-            assertThat(stock.calls).doesNotContain("commit");
+            assertThat(stock.calls).doesNotContain("prepare", "commit");
             assertNothingIsKept(context);
         });
     }
