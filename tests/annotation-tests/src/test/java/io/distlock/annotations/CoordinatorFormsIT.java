@@ -175,7 +175,7 @@ class CoordinatorFormsIT {
     private static final String MANUAL_BINDING = TransactionProblem.MANUAL_BINDING.id();
     private static final TransactionOptions OPTIONS = TransactionOptions.of("order");
 
-    private final Servers servers = new Servers("caller", "joined", "jta", "local");
+    private final Servers servers = new Servers("caller", "joined", "jta", "unlisted");
     private final Service caller = servers.start("caller", Mode.JOINED, List.of(Form.Annotated.class));
     private final Map<Mode, Service> services = new EnumMap<>(Mode.class);
 
@@ -267,7 +267,7 @@ class CoordinatorFormsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"JOINED", "LOCAL"})
+    @EnumSource(names = {"JOINED", "UNLISTED"})
     void intendedTransactionsUnderABindingAreNotReported(Mode mode) throws Exception {
         Service service = services.get(mode);
         TransactionTemplate separate = new TransactionTemplate(service.bean(PlatformTransactionManager.class));

@@ -6,7 +6,8 @@ import java.util.Map;
 enum Mode {
     JOINED,
     JTA,
-    LOCAL;
+    /** Joined connections without {@code distlock.txn.services}, which never prepare. */
+    UNLISTED;
 
     private static final String SECRET = "a-secret-for-tests-of-32-bytes-or-more";
 

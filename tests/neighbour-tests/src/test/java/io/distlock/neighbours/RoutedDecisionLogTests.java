@@ -1,7 +1,6 @@
 package io.distlock.neighbours;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.DatabaseProblem;
@@ -56,11 +55,10 @@ class RoutedDecisionLogTests {
                     .order(
                             text -> context.getBean(TransactionTemplate.class).executeWithoutResult(status -> {}),
                             "lamp");
-            assertThat(elsewhere.queryForList("SHOW TABLES")).isEmpty();
-            assertThatThrownBy(order::run).hasStackTraceContaining("DISTLOCK_TXN_");
-            TENANT.remove();
             order.run();
+            assertThat(elsewhere.queryForList("SHOW TABLES")).isEmpty();
             assertThat(context.getBean(Mail.class).sent()).isEqualTo(1);
+            TENANT.remove();
 
             DecisionLog log =
                     context.getBean(TransactionEngines.class).running("").log();

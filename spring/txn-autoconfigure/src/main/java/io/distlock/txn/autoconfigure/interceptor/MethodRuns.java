@@ -73,13 +73,18 @@ final class MethodRuns {
         }
     }
 
-    /** Returns the exception of a failed future, and throws if a future is incomplete or cancelled. */
+    /** Returns the exception of a failed future. An incomplete or cancelled one ends the call, whatever the rollback rules say. */
     @Nullable
     Throwable failureOf(@Nullable Object result) {
-        return declaresFuture
-                ? ReturnedFuture.failureOf(result, method, IllegalTransactionStateException::new)
-                        .orElse(null)
-                : null;
+        try {
+            return declaresFuture
+                    ? ReturnedFuture.failureOf(result, method, IllegalTransactionStateException::new)
+                            .orElse(null)
+                    : null;
+        } catch (RuntimeException e) {
+            reject(e);
+            throw e;
+        }
     }
 
     void requireOwnThread() {
