@@ -16,6 +16,8 @@ import io.distlock.txn.TransactionCoordinator.Scope;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.SharedApplication;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -95,6 +97,17 @@ class BoundTransactionTests {
 
         assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
         assertThat(app.notes()).containsExactly("a", "a");
+        assertThat(app.reported()).isEmpty();
+    }
+
+    @Test
+    void taskThatWritesAfterTheCommitPasses() {
+        List<Runnable> queued = new ArrayList<>();
+        coordinator().run(ORDER, () -> coordinator().propagating(queued::add).execute(Write.TRANSACTIONAL::run));
+
+        CompletableFuture.runAsync(queued.get(0)).join();
+
+        assertThat(app.notes()).hasSize(1);
         assertThat(app.reported()).isEmpty();
     }
 

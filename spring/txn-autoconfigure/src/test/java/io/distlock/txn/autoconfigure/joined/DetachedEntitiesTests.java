@@ -13,11 +13,15 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import jakarta.persistence.Version;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +54,7 @@ class DetachedEntitiesTests {
     DetachedEntitiesTests() {
         jdbc.execute(
                 "CREATE TABLE parcel (id INT, version INT, state VARCHAR(20), city VARCHAR(20), label VARCHAR(20))");
+        jdbc.execute("CREATE TABLE scan (id INT, parcel_id INT)");
         jdbc.update("INSERT INTO parcel VALUES (1, 0, 'new', 'Bern', 'fragile')");
     }
 
@@ -81,6 +86,59 @@ class DetachedEntitiesTests {
             parcels.find().state = "sent";
             parcels.write(() -> {});
         });
+    }
+
+    @Test
+    void changeOfAQueriedEntityAfterAWritingMethodIsRejectedWithoutAListOfServices() {
+        assertRejected(UNLISTED, parcels -> {
+            Parcel parcel = parcels.entities.find(Parcel.class, 1);
+            parcels.write(() -> {});
+            parcel.state = "sent";
+        });
+    }
+
+    @Test
+    void changeIsRejectedAlthoughALaterMethodLoadsItsRow() {
+        assertRejected(UNLISTED, parcels -> {
+            parcels.find().state = "sent";
+            parcels.write(() -> parcels.entities.find(Parcel.class, 1));
+        });
+    }
+
+    @Test
+    void changeThatALaterMethodMakesItselfPasses() {
+        run(UNLISTED, parcels -> {
+            parcels.find().state = "packed";
+            parcels.write(() -> parcels.entities.find(Parcel.class, 1).state = "sent");
+        });
+
+        assertThat(states()).containsExactly("sent");
+    }
+
+    @Test
+    void changeOfTheFirstOfManyInstancesIsRejected() {
+        assertRejected(UNLISTED, parcels -> {
+            Parcel first = parcels.find();
+            for (int i = 0; i < 20; i++) {
+                parcels.write(() -> parcels.entities.find(Parcel.class, 1));
+            }
+            first.state = "sent";
+        });
+    }
+
+    @Test
+    void changeOfAnInverseCollectionPasses() {
+        run(UNLISTED, parcels -> {
+            Parcel parcel = new Parcel();
+            Scan scan = new Scan();
+            scan.parcel = parcel;
+            parcels.write(() -> parcels.entities.persist(parcel));
+            parcels.write(() -> parcels.entities.persist(scan));
+            parcel.scans.add(scan);
+        });
+
+        assertThat(jdbc.queryForList("SELECT parcel_id FROM scan", Integer.class))
+                .containsExactly(2);
     }
 
     @Test
@@ -244,6 +302,20 @@ class DetachedEntitiesTests {
 
         @Convert(converter = LabelConverter.class)
         StringBuilder label = new StringBuilder("plain");
+
+        @OneToMany(mappedBy = "parcel")
+        List<Scan> scans = new ArrayList<>();
+    }
+
+    @Entity(name = "scan")
+    static class Scan {
+
+        @Id
+        int id = 1;
+
+        @ManyToOne
+        @Nullable
+        Parcel parcel;
     }
 
     @Embeddable
@@ -272,7 +344,7 @@ class DetachedEntitiesTests {
             LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(dataSource);
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            factory.setManagedTypes(PersistenceManagedTypes.of(Parcel.class.getName()));
+            factory.setManagedTypes(PersistenceManagedTypes.of(Parcel.class.getName(), Scan.class.getName()));
             return factory;
         }
 
