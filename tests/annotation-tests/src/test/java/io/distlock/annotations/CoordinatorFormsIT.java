@@ -251,7 +251,7 @@ class CoordinatorFormsIT {
     private static void assertBind(Case test, Result bound, Result separate) {
         boolean jtaJoins = test.mode() == Mode.JTA && !test.outer().isManaged();
         boolean isRejected = ((test.body() == Body.SQL || test.body() == Body.CALLBACK) && !jtaJoins)
-                || (test.body() == Body.BARE_SQL && test.mode() == Mode.JOINED)
+                || (test.body() == Body.BARE_SQL && test.mode() != Mode.JTA)
                 || test.body() == Body.LOCK;
         boolean isLimit = (test.body() == Body.BARE_SQL && !jtaJoins)
                 || (test.body() == Body.CALLBACK && jtaJoins)

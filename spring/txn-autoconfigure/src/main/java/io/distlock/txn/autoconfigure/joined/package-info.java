@@ -1,7 +1,7 @@
 /**
  * Lets the application's own connection pools and transaction managers join distributed transactions, without JTA.
  *
- * <p>No API; everything here may change.
+ * <p>Internal: all.
  */
 @NullMarked
 package io.distlock.txn.autoconfigure.joined;
