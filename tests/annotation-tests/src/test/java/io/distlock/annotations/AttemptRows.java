@@ -46,7 +46,7 @@ final class AttemptRows {
     private static final String UNSAFE = TransactionProblem.UNSAFE_RETRY.id();
     private static final String LOST = TransactionProblem.LOST_WRITE.id();
     private static final String HIDDEN = TransactionProblem.HIDDEN_EXCEPTION.id();
-    private static final Runnable NOTHING = () -> {};
+    private static final Runnable NOTHING = AttemptRows::doNothing;
 
     /**
      * @param result a pattern for the result or the exception
@@ -668,6 +668,8 @@ final class AttemptRows {
             throw new RetriedOrders.ProviderDown();
         };
     }
+
+    private static void doNothing() {}
 
     private static void requestRollback() {
         TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();

@@ -180,11 +180,9 @@ final class Application implements AutoCloseable {
 
         private transient volatile Runnable code = () -> {};
         private volatile @Nullable RuntimeException failure;
-        private transient volatile @Nullable Thread thread;
 
         @Override
         protected void doPost(HttpServletRequest request, HttpServletResponse response) {
-            thread = Thread.currentThread();
             try {
                 code.run();
             } catch (RuntimeException e) {

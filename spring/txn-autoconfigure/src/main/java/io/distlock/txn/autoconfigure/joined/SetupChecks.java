@@ -27,7 +27,7 @@ final class SetupChecks {
 
     /** A check that fails stays pending, and so rejects every transaction. */
     void runPending() {
-        for (Runnable check : pending) {
+        for (Runnable check : List.copyOf(pending)) {
             check.run();
             pending.remove(check);
         }
