@@ -604,6 +604,7 @@
               io.distlock.txn.autoconfigure.idempotency,
               io.distlock.txn.autoconfigure.incoming,
               io.distlock.txn.autoconfigure.interceptor,
+              io.distlock.txn.autoconfigure.joined,
               io.distlock.txn.autoconfigure.synchronization,
               io.distlock.txn.autoconfigure.testcontext,
               io.distlock.txn.conflict,
