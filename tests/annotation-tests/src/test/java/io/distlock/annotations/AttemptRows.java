@@ -15,6 +15,8 @@ import io.distlock.diagnostics.catalog.TransactionProblem;
 import io.distlock.lock.LockHandle;
 import io.distlock.txn.HeuristicOutcome;
 import io.distlock.txn.Transaction;
+import io.distlock.txn.TransactionCoordinator;
+import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.interceptor.RequiredWritesAdvisor;
 import io.distlock.txn.engine.AdoptingTransaction;
@@ -86,6 +88,12 @@ final class AttemptRows {
     private void eachKindOfWork(Work work) {
         String once = work.name();
         Work other = work == CALL ? WRITE : CALL;
+        row("hidden in a called handler: " + work, HIDDEN, "", o -> o.servers
+                .ledger()
+                .bean(TransactionCoordinator.class)
+                .call(TransactionOptions.of("checkout"), () -> o.servers
+                        .ledger()
+                        .call(o.shop, () -> o.orders.bareWithFallback(o.failsAfter(work), NOTHING))));
         row("retry under one lock, and a repeat: " + work, PLACED, once, o -> {
             List<Long> tokens = new ArrayList<>();
             Runnable attempts = inTurn(o.failsAfter(work), o.failsAfter(work), o.does(work));

@@ -40,7 +40,7 @@ abstract class AttemptTable {
                 RetriedOrders.UnorderedRetry.class,
                 Faults.class));
         beans.addAll(furtherBeans());
-        for (Mode mode : MODES) {
+        for (Mode mode : modes()) {
             services.put(
                     mode,
                     servers.start(
@@ -61,6 +61,10 @@ abstract class AttemptTable {
         services.values().forEach(service -> service.bean(Faults.class).reset());
     }
 
+    List<Mode> modes() {
+        return MODES;
+    }
+
     List<Class<?>> furtherBeans() {
         return List.of();
     }
@@ -69,8 +73,8 @@ abstract class AttemptTable {
         return Objects.requireNonNull(services.get(mode));
     }
 
-    static Stream<Arguments> attempts() {
-        return MODES.stream().flatMap(mode -> AttemptRows.of(mode).stream().map(row -> Arguments.of(mode, row)));
+    Stream<Arguments> attempts() {
+        return modes().stream().flatMap(mode -> AttemptRows.of(mode).stream().map(row -> Arguments.of(mode, row)));
     }
 
     @Tag("database")
