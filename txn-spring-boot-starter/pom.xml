@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.distlock</groupId>
+      <artifactId>txn-dubbo</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distlock</groupId>
       <artifactId>txn-core</artifactId>
     </dependency>
     <dependency>

@@ -69,6 +69,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-reactor</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-grpc-client</artifactId>
       <!-- explicit, so that the reactor also loads with Spring Boot 4.0, which lacks these starters -->
       <version>${spring-boot.version}</version>

@@ -24,10 +24,9 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>With {@code distlock.txn.services}, the SQL that this thread runs on a {@code DataSource} bean joins through XA. So does the SQL of
- *       each HTTP, gRPC or Dubbo call to a listed service, which needs the starter but no annotation. Dubbo also needs {@code txn-dubbo} on
- *       both sides. Changed rows stay locked until the outcome.
+ *       each HTTP, gRPC or Dubbo call to a listed service, which needs the starter but no annotation. Changed rows stay locked until the outcome.
  *   <li>With {@code distlock.txn.xa.enabled}, XA databases and JMS brokers join through JTA instead.
- *   <li>With neither property, one database joins, and only with the work of its {@code @Transactional} methods.
+ *   <li>With neither property, one database may write, and calls do not join.
  * </ul>
  *
  * <p>A rollback does not undo other effects, such as a write to Redis, SQL on another thread or a {@code REQUIRES_NEW} transaction. After an
@@ -87,8 +86,11 @@ public @interface DistributedTransaction {
     Class<? extends Throwable>[] noRollbackFor() default {};
 
     /**
-     * Whether a failed branch rolls the transaction back even if the method catches its exception. An error response from a service that wrote
-     * nothing does not count if that service uses joined connections.
+     * Whether a failed call or step rolls the transaction back even if the method catches its exception. A call fails if it has no response, if
+     * its service rolls back, or if a request other than GET, HEAD or OPTIONS returns a status of 400 or more, except 404.
+     *
+     * <p>On the method that begins the transaction, {@code false} makes every call and step optional. On a method that joins, it makes only the
+     * calls of that method optional. That method must catch their exceptions itself.
      */
     boolean rollbackOnBranchFailure() default true;
 

@@ -14,6 +14,7 @@ import io.distlock.benchmarks.order.Orders;
 import io.distlock.benchmarks.outages.Outages;
 import io.distlock.benchmarks.overload.Overload;
 import io.distlock.benchmarks.process.ProcessCosts;
+import io.distlock.benchmarks.reactive.PlainRequests;
 import io.distlock.benchmarks.soak.Soak;
 import io.distlock.benchmarks.start.Starts;
 import io.distlock.benchmarks.txn.AnnotationCosts;
@@ -80,6 +81,7 @@ public final class Benchmarks {
         subjects.put("locked-transactions", new LockedTransactions(arguments.release(), arguments.databases()));
         subjects.put("transfers", new Transfers());
         subjects.put("unannotated", new UnannotatedMethod());
+        subjects.put("webflux", new PlainRequests(arguments.release()));
         subjects.put("annotations", new AnnotationCosts());
         subjects.put("orders", new Orders());
         subjects.put("overload", new Overload(arguments.databases()));

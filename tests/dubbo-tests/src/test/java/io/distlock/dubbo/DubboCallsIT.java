@@ -441,39 +441,6 @@ class DubboCallsIT {
 
     @Test
     @Order(LAST)
-    void referencesWithoutTheModuleWarnOnce(CapturedOutput output) {
-        start("shipping", "spring.autoconfigure.exclude=" + DubboBranchAutoConfiguration.class.getName())
-                .close();
-
-        assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
-    }
-
-    @Test
-    @Order(LAST)
-    void providerWithoutTheModuleWarns(CapturedOutput output) {
-        String exclusion = "spring.autoconfigure.exclude=" + DubboBranchAutoConfiguration.class.getName();
-        SpringApplication.run(OnlyProvider.class, deployment.arguments("shipping", exclusion))
-                .close();
-
-        assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
-    }
-
-    @Test
-    @Order(LAST)
-    void moduleWithoutListedServicesWarns(CapturedOutput output) {
-        start(
-                        "shipping",
-                        "dubbo.provider.export=false",
-                        "distlock.txn.services=",
-                        "distlock.txn.http.enabled=false",
-                        "distlock.strict=false")
-                .close();
-
-        assertThat(output).containsOnlyOnce(CallProblem.DUBBO_WITHOUT_MODULE.tag());
-    }
-
-    @Test
-    @Order(LAST)
     void initiatorWithoutAServerAndItsTccStubAreReported(CapturedOutput output) {
         SpringApplication.run(
                         OnlyConsumer.class, deployment.arguments("shipping", "spring.main.web-application-type=none"))
@@ -524,15 +491,6 @@ class DubboCallsIT {
 
         @DubboReference
         Funds funds;
-    }
-
-    @EnableAutoConfiguration
-    static class OnlyProvider {
-
-        @Bean
-        ServiceConfig<Ledger> service(ModuleModel module) {
-            return new ServiceConfig<>(module);
-        }
     }
 
     private void assertJoins(Consumer<String> write, String... services) {

@@ -167,22 +167,20 @@ class DubboMappedExceptionsIT {
         "account,no-match-uncounted",
         "account,no-match-returning"
     })
-    void updateWithoutACountCommitsAndIsReported(String service, String steps) {
+    void updateWithoutACountIsRejected(String service, String steps) {
         long before = reportsOf(service);
 
-        placeOrder(export(service, "dubbo", "error-codes"), steps);
+        assertRollsBack(export(service, "dubbo", "error-codes"), steps);
 
-        assertThat(deployment.booked(id)).containsExactly("order");
         assertThat(reportsOf(service)).isEqualTo(before + 1);
     }
 
     /** The response of a further service does not say whether its statements have matched a row. */
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void writeOfAFurtherServiceIsReported(CapturedOutput output) {
-        placeOrder(export("stock", "dubbo", "error-codes"), "call");
+    void writeOfAFurtherServiceIsRejected(CapturedOutput output) {
+        assertRollsBack(export("stock", "dubbo", "error-codes"), "call");
 
-        assertThat(deployment.booked(id)).containsExactlyInAnyOrder("order", "account");
         assertThat(output).contains(CallProblem.MAPPED_FAILURE.tag());
     }
 

@@ -1,5 +1,7 @@
 package io.distlock.microservices;
 
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.web.bind.annotation.RequestMapping;
 import com.google.protobuf.StringValue;
 import io.distlock.txn.autoconfigure.manager.IncomingCall;
 import io.distlock.txn.remote.RemoteHeaders;
@@ -125,10 +127,18 @@ public class RecordingService {
             jdbc.sql("CREATE TABLE IF NOT EXISTS calls (id VARCHAR(80))").update();
         }
 
-        @PostMapping("/calls/{id}")
+        @RequestMapping("/calls/{id}")
         @Transactional
         public String record(@PathVariable String id) {
-            jdbc.sql("INSERT INTO calls VALUES (?)").param(id).update();
+            if (id.startsWith("refused")) { // followed by a status
+                throw new ResponseStatusException(HttpStatus.valueOf(Integer.parseInt(id.substring(7, 10))));
+            }
+            if (!id.startsWith("undone-read")) {
+                jdbc.sql("INSERT INTO calls VALUES (?)").param(id).update();
+            }
+            if (id.startsWith("undone-")) {
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            }
             if (IncomingCall.current().filter(IncomingCall::knowsEarlierWrites).isPresent()) {
                 INFORMED.add(id);
             }

@@ -135,14 +135,13 @@ class ServiceListTests {
     }
 
     @Test
-    void incompleteReleasedSettingsWarn(CapturedOutput output) {
-        logger.setLevel(Level.WARN);
-
+    void detailsWithoutTheSwitchFail() {
         application
                 .withPropertyValues("distlock.txn.http.services=order, stock")
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output).contains(CallProblem.NOT_ENABLED.tag(), "distlock.txn.http.services is set");
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining(CallProblem.NOT_ENABLED.tag())
+                        .hasStackTraceContaining("distlock.txn.http.services is set"));
     }
 
     @Test

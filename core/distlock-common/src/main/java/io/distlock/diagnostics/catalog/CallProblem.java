@@ -19,22 +19,12 @@ public enum CallProblem implements Problem {
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED)."),
 
     /**
-     * A transaction calls an unlisted service whose name resembles that of a participant which has never responded. The call would not join,
-     * and would stay after a rollback.
-     */
-    MISSPELLED_SERVICE(
-            REJECTED,
-            "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
-            "The listed service '%s' has no address that responds. If it is a typo, change it to '%s' in distlock.txn.services or"
-                    + " distlock.txn.http.targets. Otherwise, add '%s' there or to distlock.txn.independent-services."),
-
-    /**
      * A transaction calls a service by name that is neither a participant nor an independent service. The call would not join, and would stay
      * after a rollback.
      */
     UNLISTED_SERVICE(
             REJECTED,
-            "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.",
+            "Transaction '%s' calls service '%s', which is not configured as a participant, so a rollback does not undo that call.%s",
             "Add it to distlock.txn.services (or distlock.txn.http.services), or set distlock.txn.http.targets.%s.url. If its work must not"
                     + " roll back, as in an ID, token or permission service, add it to distlock.txn.independent-services. To exempt one"
                     + " call, annotate its method with @DistributedTransaction(propagation = NOT_SUPPORTED). If it is a Dubbo provider that is"
@@ -74,39 +64,48 @@ public enum CallProblem implements Problem {
             "Put only the remote call inside the circuit breaker, or set"
                     + " spring.cloud.circuitbreaker.resilience4j.disable-thread-pool=true."),
 
-    /** A {@code WebClient} request is built inside an operator, on another thread. It does not join, and stays after a rollback. */
-    CHAINED_REQUEST(
-            WARN,
-            "Transaction '%s' calls service '%s' with a WebClient request that was built inside an operator, such as flatMap or"
-                    + " onErrorResume, so a rollback does not undo that call.",
-            "Build the request before the operator, or block() between the calls."),
+    /**
+     * A WebFlux application accepts calls or has {@code @Idempotent}, but Reactor's automatic context propagation is off. A write on another
+     * thread would stay after a rollback, and one user could receive the result of another.
+     */
+    REACTOR_CONTEXT(
+            REJECTED,
+            "This WebFlux application needs Reactor's automatic context propagation to recognize the transaction and the user of a request.",
+            "%s"),
 
-    /** A transaction sends a request that may write to an address that belongs to no participant. It stays after a rollback. */
-    UNLISTED_ADDRESS(
+    /**
+     * Transactions propagate and {@code WebClient} is present, but Reactor's automatic context propagation is off. A request that is built inside
+     * an operator, such as {@code flatMap}, does not join, and stays after a rollback.
+     */
+    WEB_CLIENT_CONTEXT(
             WARN,
-            "Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that call.",
+            "Reactor's automatic context propagation is off, so a rollback does not undo a WebClient request that is built inside an operator,"
+                    + " such as flatMap.",
+            "%s"),
+
+    /**
+     * A transaction sends a request other than GET, HEAD or OPTIONS to an address that belongs to no listed or independent service. Its changes
+     * would stay after a rollback.
+     */
+    UNLISTED_ADDRESS(
+            REJECTED,
+            "Transaction '%s' sends %s to %s, outside the address of every participant, so a rollback does not undo that call.%s",
             "If that is one of your services, add it to distlock.txn.services (or distlock.txn.http.services) and set"
-                    + " distlock.txn.http.targets.<name>.url to this address. If its work must not roll back, as in an ID, token or permission"
-                    + " service, add it to distlock.txn.independent-services. To exempt one call, annotate its method with"
+                    + " distlock.txn.http.targets.<name>.url to this address. If its work must not roll back, as in an ID, token or search"
+                    + " service, list it in distlock.txn.independent-services, with the same url property. To exempt one call, annotate its method with"
                     + " @DistributedTransaction(propagation = NOT_SUPPORTED). Call a third party from a @Try method."),
 
-    /** Settings below {@code distlock.txn.http} exist, but propagation is not enabled. Calls to other services stay after a rollback. */
+    /** Settings below {@code distlock.txn.http} exist, but propagation is not enabled. Calls to other services would stay after a rollback. */
     NOT_ENABLED(
-            WARN,
+            REJECTED,
             "%s is set, but distlock.txn.http.enabled is not, so a rollback does not undo calls to other services.",
             "Set it to true, or to false if that is intended."),
 
-    /** The application has {@code txn-autoconfigure} without the rest of the starter. Calls to other services stay after a rollback. */
+    /** The application has {@code txn-autoconfigure} without the rest of the starter. Calls to other services would stay after a rollback. */
     MISSING_MODULE(
-            WARN,
+            REJECTED,
             "txn-remote is not on the class path, so a rollback does not undo calls to other services.",
             "Depend on txn-spring-boot-starter or txn-jdbc-spring-boot-starter, with their transitive dependencies."),
-
-    /** An application with transactions uses Dubbo, but lacks {@code txn-dubbo} or {@code distlock.txn.services}. Its Dubbo calls stay after a rollback. */
-    DUBBO_WITHOUT_MODULE(
-            WARN,
-            "The Dubbo calls of this application do not join distributed transactions, so a rollback does not undo them.",
-            "Add io.distlock:txn-dubbo and distlock.txn.services to the providers, and then to their consumers."),
 
     /**
      * A service keeps its own decision log, but has no server through which other services can query it. After its crash, their branches can
@@ -322,28 +321,40 @@ public enum CallProblem implements Problem {
             "Check for a fallback, a caught error, an early return, another thread, REQUIRES_NEW, a client that Spring did not build, and a pool that does not"
                     + " join. To reject escaped calls, declare @DistributedTransaction(propagation = MANDATORY) on the called handler."),
 
-    /** A method has {@code writesTo}, but transactions do not propagate to other services. It commits without the check. */
+    /** A method has {@code writesTo}, but transactions do not propagate to other services. It would commit without the check. */
     UNCHECKED_WRITES(
-            WARN,
+            REJECTED,
             "writesTo on %s has no effect, because transactions do not propagate to other services.",
-            "Set distlock.txn.services, and do not set distlock.txn.http.enabled to false."),
+            "Set distlock.txn.services. To run this application without its services, set distlock.txn.http.enabled=false."),
 
-    /** A Dubbo provider throws after a call or statement that may have changed rows, and a filter maps the exception to a result. That write can commit. */
-    MAPPED_FAILURE(
+    /** A method has {@code writesTo}, but {@code distlock.txn.http.enabled} is false. It commits without the check. */
+    DISABLED_WRITE_CHECK(
             WARN,
-            "'%s' threw an exception that a filter mapped to a result. Its statements without an update count, and the writes of the services that it had called, can still commit.",
-            "Check the result and throw in the consumer. Rejecting this problem also rolls back if these changed no row."),
+            "writesTo on %s has no effect, because distlock.txn.http.enabled is false.",
+            "Remove that setting wherever the application calls its services."),
+
+    /** A Dubbo provider throws after a call or statement that may have changed rows, and a filter maps the exception to a result. That write would commit. */
+    MAPPED_FAILURE(
+            REJECTED,
+            "'%s' threw an exception that a filter mapped to a result. Its statements without an update count, and the writes of the services that it had called, would still commit.",
+            "Let the exception reach the consumer, or check before the first write. To keep such writes, declare noRollbackFor on the service method."),
+
+    /** A handler that may write rolled back its work, but returned a successful response. The transaction would commit without that work. */
+    UNDONE_WORK(
+            REJECTED,
+            "Transaction '%s' lacks the work of %s, which was rolled back there although the call reported success.",
+            "Let the exception leave the handler. If the call is optional, make it in a method of another bean with"
+                    + " @DistributedTransaction(rollbackOnBranchFailure = false), and check its result there."),
 
     /**
-     * A handler rolled back all its writes, but returned a successful response. The transaction has committed without that work.
-     *
-     * <p>If the initiator rejects this problem, the transaction rolls back, even if a later call has succeeded.
+     * A request other than GET, HEAD or OPTIONS returned a status of 400 or more, except 404, and the caller continued. The transaction would
+     * commit without the work of that call.
      */
-    UNDONE_WORK(
-            WARN,
-            "A distributed transaction committed without the work of %s, which was rolled back there although the call reported success.",
-            "If that is a failure, let the exception leave the handler, or check the response and throw in the caller.",
-            "A distributed transaction cannot commit without the work of %s, which was rolled back there although the call reported success."),
+    CAUGHT_FAILURE(
+            REJECTED,
+            "Transaction '%s' lacks the work of a failed call: %s.",
+            "Let the exception leave the transaction. If the call is optional, or you retry it, make it in a method of another bean with"
+                    + " @DistributedTransaction(rollbackOnBranchFailure = false), and catch the exception there."),
 
     /**
      * A servlet handler of an incoming call returns a {@code Callable}, future or reactive type. Its branch belongs to the request's thread.
@@ -357,8 +368,8 @@ public enum CallProblem implements Problem {
             ""),
 
     /**
-     * A WebFlux handler completed on another thread, and did no work in its branch. Whatever it wrote on that thread or through R2DBC stays
-     * after a rollback.
+     * A WebFlux handler completed on another thread, and did no work in its branch. Whatever it wrote through R2DBC, or on an executor of its
+     * own, stays after a rollback.
      */
     HANDLER_ON_OTHER_THREAD(
             NEVER_REJECTED,

@@ -35,6 +35,7 @@ enum WritesHeader {
     private static final int CONTENT_LENGTH_MAX = 2048;
 
     private static final int REJECTION_LENGTH_MAX = 1024;
+    private static final int UNDONE_LENGTH_MAX = 900;
     private static final int WRITE_FIELDS = 4;
     private static final int FAILURE_FIELDS = 3;
     private static final int FAILURE_FIELD_LENGTH_MAX = 400;
@@ -84,6 +85,8 @@ enum WritesHeader {
 
     private static String entries(Summary summary, int lengthMax, boolean withOperations) {
         Map<String, Optional<Set<String>>> writes = new LinkedHashMap<>();
+        // First, so that it is never cut: the caller would then commit without that work.
+        summary.undone().forEach(call -> writes.put(UNDONE + encode(call, UNDONE_LENGTH_MAX), Optional.empty()));
         for (Write write : summary.writes()) {
             String entry = String.join(
                     "@",
@@ -97,7 +100,6 @@ enum WritesHeader {
                     (first, second) -> first.flatMap(some -> second.map(others ->
                             Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet()))));
         }
-        summary.undone().forEach(call -> writes.put(UNDONE + encode(call), Optional.empty()));
         int roomForNames = lengthMax - String.join(",", writes.keySet()).length();
         StringJoiner all = new StringJoiner(",");
         for (Map.Entry<String, Optional<Set<String>>> write : writes.entrySet()) {

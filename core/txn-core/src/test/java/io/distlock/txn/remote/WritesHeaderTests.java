@@ -69,6 +69,20 @@ class WritesHeaderTests {
     }
 
     @Test
+    void longSummaryKeepsItsUndoneWork() {
+        List<Write> writes = IntStream.range(100, 200)
+                .mapToObj(number -> new Write("a1", "stock", "POST /items/" + number, false, Optional.empty()))
+                .toList();
+        List<String> undone = List.of("POST /items/100 in service 'stock'");
+        String header = WritesHeader.RESPONSE.write(
+                Clocks.KEYS, CALL, new Summary(Mode.WARN, writes, Optional.empty(), undone, Optional.empty()));
+
+        assertThat(WritesHeader.RESPONSE.read(Clocks.KEYS, CALL, List.of(header)))
+                .map(Summary::undone)
+                .contains(undone);
+    }
+
+    @Test
     void longCauseAndRejectionKeepTheirProblemId() {
         String tag = CallProblem.MISSING_WRITE.tag();
         String text = "/".repeat(1000) + " " + tag;

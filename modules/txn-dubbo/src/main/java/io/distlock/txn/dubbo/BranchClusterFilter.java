@@ -19,6 +19,9 @@ public final class BranchClusterFilter implements ClusterFilter {
 
     @Override
     public Result invoke(Invoker<?> invoker, Invocation invocation) {
+        if (!ContextBinding.isActive()) {
+            return invoker.invoke(invocation);
+        }
         String cluster = invoker.getUrl().getParameter(CommonConstants.CLUSTER_KEY, "");
         if (ON_OTHER_THREADS.contains(cluster)) {
             for (Call call : candidates(invoker, invocation)) {

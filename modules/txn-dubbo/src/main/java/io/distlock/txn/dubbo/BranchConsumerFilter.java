@@ -27,6 +27,9 @@ public final class BranchConsumerFilter implements Filter {
 
     @Override
     public Result invoke(Invoker<?> invoker, Invocation invocation) {
+        if (!ContextBinding.isActive()) {
+            return invoker.invoke(invocation);
+        }
         Call call = new Call(invoker.getUrl(), invocation);
         Object sent = invocation.get(SENT);
         if (sent != null) {
@@ -79,7 +82,7 @@ public final class BranchConsumerFilter implements Filter {
         Throwable failure = result.getException();
         if (failure == null) {
             branch.responded(
-                    true, votes.isEmpty() ? "a result (check that it has txn-dubbo)" : "a result", votes, writes);
+                    true, votes.isEmpty() ? "a result (check that it has the current starter)" : "a result", votes, writes);
         } else if (votes.isEmpty() && failure instanceof RpcException) {
             branch.failed(failure); // Triple reports timeouts and lost connections as results
         } else {

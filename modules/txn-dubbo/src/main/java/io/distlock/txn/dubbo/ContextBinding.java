@@ -26,6 +26,7 @@ final class ContextBinding implements BeanFactoryPostProcessor, DisposableBean {
 
     private final Supplier<Optional<Beans>> beans;
     private volatile @Nullable ModuleModel module;
+    private volatile boolean propagates;
 
     record Beans(ServiceBranches branches, TransactionCoordinator coordinator) {}
 
@@ -45,8 +46,14 @@ final class ContextBinding implements BeanFactoryPostProcessor, DisposableBean {
         return OPEN.stream().flatMap(binding -> binding.beans.get().stream()).findFirst();
     }
 
+    /** Whether transactions span services in any context. Otherwise, the filters use none of Dubbo's API, whichever version is present. */
+    static boolean isActive() {
+        return OPEN.stream().anyMatch(binding -> binding.propagates);
+    }
+
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+        propagates = factory.getBeanNamesForType(ServiceBranches.class, false, false).length > 0;
         module = (ModuleModel) factory.getSingleton(ModuleModel.class.getName());
         OPEN.add(this);
     }

@@ -1,5 +1,6 @@
 package io.distlock.txn.dubbo;
 
+import org.apache.dubbo.rpc.model.ModuleModel;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import io.distlock.txn.transport.ServiceBranches;
 import org.apache.dubbo.config.ServiceConfig;
@@ -14,10 +15,9 @@ import org.springframework.context.annotation.Bean;
 
 /** Propagates transactions through the synchronous calls of Dubbo consumers and providers. */
 @AutoConfiguration(after = HttpBranchAutoConfiguration.class)
-@ConditionalOnClass({ServiceConfig.class, ServiceBranches.class})
+@ConditionalOnClass({ServiceConfig.class, ModuleModel.class, ServiceBranches.class})
 public final class DubboBranchAutoConfiguration {
 
-    /** The starter warns about Dubbo references unless it finds a bean of this name. */
     @Bean
     static ContextBinding dubboBranchBinding(BeanFactory beans) {
         return new ContextBinding(beans);

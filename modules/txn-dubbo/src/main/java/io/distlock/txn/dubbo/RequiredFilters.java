@@ -15,12 +15,14 @@ public final class RequiredFilters implements ConfigPostProcessor {
 
     @Override
     public void postProcessReferConfig(ReferenceConfig reference) {
-        keep("distlock-consumer", "-default", reference, reference.getConsumer());
+        if (ContextBinding.isActive()) {
+            keep("distlock-consumer", "-default", reference, reference.getConsumer());
+        }
     }
 
     @Override
     public void postProcessServiceConfig(ServiceConfig service) {
-        if (!service.getScopeModel().isInternal()) {
+        if (ContextBinding.isActive() && !service.getScopeModel().isInternal()) {
             keep("distlock-provider", "-default", service, service.getProvider());
             // Filters that are listed after "default" would otherwise run inside this one.
             keep("distlock-partial-work", "default", service, service.getProvider());

@@ -62,8 +62,8 @@ class ApplicationProblemsTests {
             joined.unknown-pool      | diagnostics.ignore=lock.*,[distlock:Joined.Unknown-Pool]          | IGNORE
             joined.unknown-route     | diagnostics.warn=*                                                | WARN
             joined.shared-rollback   | diagnostics.ignore=* strict=false                                 | REJECT
-            calls.undone-work        | strict=true                                                       | WARN
-            calls.undone-work        | diagnostics.reject=*                                              | REJECT
+            calls.plain-text         | strict=true                                                       | WARN
+            calls.plain-text         | diagnostics.reject=*                                              | REJECT
             txn.checked-exception    | diagnostics.reject=txn.*                                          | WARN
             tcc.joined-writes        | diagnostics.reject=*,tcc.joined-writes                            | WARN
             calls.handler-on-other-thread | diagnostics.reject=*                                         | WARN

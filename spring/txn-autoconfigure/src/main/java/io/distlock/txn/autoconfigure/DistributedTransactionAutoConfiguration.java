@@ -15,14 +15,17 @@ import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
@@ -41,6 +44,8 @@ public final class DistributedTransactionAutoConfiguration {
     /** Comes after all others: it is only there because somebody has allowed it, perhaps for a test of the rest. */
     private static final int AFTER_OTHERS = 1000;
 
+    private static final String REACTOR = "reactor.core.publisher.Hooks";
+
     @Bean
     LibraryHookCheck distlockLibraryHookCheck(ListableBeanFactory beans, Environment environment) {
         return new LibraryHookCheck(beans, environment);
@@ -49,6 +54,20 @@ public final class DistributedTransactionAutoConfiguration {
     @Bean
     static BeanFactoryPostProcessor distlockMisplacedServicesCheck(ConfigurableEnvironment environment) {
         return beans -> new MisplacedServices(environment, beans).check(ApplicationProblems.of(beans));
+    }
+
+    @Bean
+    @ConditionalOnClass(name = REACTOR)
+    static BeanFactoryPostProcessor distlockReactorContextDefault(
+            ApplicationContext context, ConfigurableEnvironment environment) {
+        return beans -> new ReactorContextDefault(context, environment).apply();
+    }
+
+    @Bean
+    @ConditionalOnClass(name = REACTOR)
+    SmartInitializingSingleton distlockReactorContextCheck(
+            ApplicationContext context, ConfigurableEnvironment environment, BeanFactory beans) {
+        return () -> new ReactorContextDefault(context, environment).check(beans);
     }
 
     @Bean
@@ -79,7 +98,7 @@ public final class DistributedTransactionAutoConfiguration {
                                 InstantSource.system(),
                                 System::nanoTime),
                         problems,
-                        summary(properties, environment)),
+                        summary(properties, environment) + ReactorContextDefault.summary(environment)),
                 properties.shutdownTimeout());
     }
 

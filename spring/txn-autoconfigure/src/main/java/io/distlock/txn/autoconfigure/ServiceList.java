@@ -35,6 +35,12 @@ public final class ServiceList {
                 .orElseGet(() -> areListed(environment));
     }
 
+    /** Whether the application has explicitly turned that off. */
+    public static boolean areDisabled(Environment environment) {
+        return !ValueBindHandler.booleanOf(environment, "distlock.txn.http.enabled")
+                .orElse(true);
+    }
+
     /** Whether the test support lets mocks and stubs replace the other services. */
     public static boolean areReplacedInTest(Environment environment) {
         return environment instanceof ConfigurableEnvironment test

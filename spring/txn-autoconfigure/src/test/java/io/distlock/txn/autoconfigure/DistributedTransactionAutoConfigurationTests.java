@@ -80,8 +80,7 @@ class DistributedTransactionAutoConfigurationTests {
                 MEMORY,
                 "spring.application.name=order",
                 "distlock.txn.services=order,stock",
-                "distlock.txn.log.type=memory",
-                "distlock.diagnostics.reject=" + CallProblem.MISSING_MODULE.id());
+                "distlock.txn.log.type=memory");
 
         service.run(
                 context -> assertThat(context).getFailure().hasStackTraceContaining(CallProblem.MISSING_MODULE.tag()));

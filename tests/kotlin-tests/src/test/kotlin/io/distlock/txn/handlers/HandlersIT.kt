@@ -2,6 +2,7 @@ package io.distlock.txn.handlers
 
 import io.distlock.devservers.TestTimeout
 import io.distlock.diagnostics.catalog.CallProblem
+import io.distlock.diagnostics.catalog.JoinedProblem
 import io.distlock.kotlin.eventually
 import java.nio.file.Files
 import java.nio.file.Path
@@ -100,7 +101,31 @@ class HandlersIT {
             .contains("WARN", "POST /${handler.name}")
     }
 
-    fun isReportedOnce() = on(WEBFLUX, LEAVING + Handler("all-parts", Body.FILE))
+    fun isReportedOnce() = on(WEBFLUX, listOf(Handler("all-parts", Body.FILE)))
+
+    @ParameterizedTest
+    @MethodSource
+    fun writeOnAnotherThreadIsRejected(server: Server, handler: Handler) {
+        val call = Call(server, handler, SIZES.first())
+
+        assertThatExceptionOfType(RestClientResponseException::class.java)
+            .isThrownBy { shop.inTransaction(call::send) }
+            .withStackTraceContaining(JoinedProblem.OTHER_THREAD.tag())
+
+        assertThat(call.writer()).isNull()
+        assertPlainRequestWorks(server, handler, SIZES.first())
+    }
+
+    fun writeOnAnotherThreadIsRejected() = on(WEBFLUX, LEAVING + Handler("leaving-function"))
+
+    @Test
+    fun backgroundWorkOfAHandlerStaysOutside() {
+        val call = Call(Server.NETTY, Handler("background"), 1)
+
+        call.sendAndRollBack()
+
+        assertThat(call.writer()).startsWith("boundedElastic")
+    }
 
     @ParameterizedTest
     @MethodSource

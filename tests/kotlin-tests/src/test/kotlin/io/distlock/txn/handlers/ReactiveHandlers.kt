@@ -31,6 +31,7 @@ import org.springframework.web.server.WebSession
 import reactor.core.publisher.Flux
 import reactor.core.publisher.Mono
 import reactor.core.publisher.Sinks
+import reactor.core.scheduler.Schedulers
 
 /** The handlers with WebFlux's own types. */
 @RestController
@@ -123,8 +124,17 @@ class ReactiveHandlers(private val stock: Stock, clients: RestClient.Builder) {
         return Mono.delay(DELAY)
     }
 
+    /** Waits for the task, so that it runs while the call is open. */
+    @PostMapping("/background")
+    fun background(work: Work): Mono<String> =
+        Mono.fromFuture(Mono.fromCallable { stock.take(work) }.subscribeOn(Schedulers.boundedElastic()).toFuture())
+
     @Bean
     fun routes() = router {
+        POST("/leaving-function") { request ->
+            val work = Work(request.queryParam("id").get(), request.queryParam("size").get().toInt())
+            Mono.fromCallable { stock.take(work) }.subscribeOn(Schedulers.boundedElastic()).flatMap(ServerResponse.ok()::bodyValue)
+        }
         POST("/function") { request ->
             val work = Work(request.queryParam("id").get(), request.queryParam("size").get().toInt())
             request.bodyToMono(String::class.java).flatMap { ServerResponse.ok().bodyValue(stock.take(work, it.length)) }

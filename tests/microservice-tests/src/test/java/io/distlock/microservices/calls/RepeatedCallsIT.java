@@ -321,7 +321,7 @@ class RepeatedCallsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"exception", "marked", "unflushed", "savepoint", "statement"})
-    void commitWithoutTheWorkOfACallWarnsOnce(String handler, CapturedOutput output) throws Exception {
+    void commitWithoutTheWorkOfACallIsRejected(String handler) {
         Runnable swallowing = () -> call(
                 "order",
                 "account",
@@ -329,51 +329,41 @@ class RepeatedCallsIT {
                 () -> call("account", "stock", handler, () -> {
                     var unused = catchThrowable(() -> fail(handler));
                 }));
-        assertThatThrownBy(() -> inTransaction(() -> {
-                    swallowing.run();
-                    throw new IllegalStateException("the caller checks the result");
-                }))
-                .isInstanceOf(IllegalStateException.class);
-        assertThat(output).doesNotContain(UNDONE);
 
-        inTransaction(swallowing);
-        inTransaction(swallowing);
+        assertThatThrownBy(() -> inTransaction(swallowing))
+                .hasMessageContainingAll(UNDONE, "work of POST /" + handler + " in service 'stock'");
 
-        assertThat(output).containsOnlyOnce(UNDONE).contains("work of POST /" + handler + " in service 'stock'");
         assertThat(valueOf("item")).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"stock", "account"})
-    void commitWithoutTheWorkOfAnIndependentTransactionWarns(String service, CapturedOutput output) throws Exception {
+    void commitWithoutTheWorkOfAnIndependentTransactionIsRejected(String service) {
         TransactionTemplate independent =
                 new TransactionTemplate(SERVICES.get(service).getBean(PlatformTransactionManager.class));
         independent.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
-        inTransaction(() -> call(
+        assertThatThrownBy(() -> inTransaction(() -> call(
                 "order",
                 service,
                 "independent",
                 () -> independent.executeWithoutResult(status -> {
                     jdbc(service).execute(TAKE);
                     status.setRollbackOnly();
-                })));
-
-        assertThat(output).contains(UNDONE, "work of POST /independent in service '" + service + "'");
+                })))).hasMessageContainingAll(UNDONE, "work of POST /independent in service '" + service + "'");
     }
 
     @Test
-    void commitWithoutTheWorkOfACallWarnsUnderJta(CapturedOutput output) throws Exception {
-        inTransaction(() ->
+    void commitWithoutTheWorkOfACallIsRejectedUnderJta() {
+        assertThatThrownBy(() -> inTransaction(() ->
                 call("order", "account", "savepoint", () -> jdbc("account").execute((Connection connection) -> {
                     Savepoint before = connection.setSavepoint();
                     jdbc("account").execute(TAKE);
                     connection.rollback(before);
                     return before;
-                })));
+                })))).hasMessageContainingAll(UNDONE, "work of POST /savepoint in service 'account'");
 
         assertThat(valueOf("item")).isZero();
-        assertThat(output).contains(UNDONE, "work of POST /savepoint in service 'account'");
     }
 
     @ParameterizedTest
@@ -544,11 +534,9 @@ class RepeatedCallsIT {
         inTransaction(() -> {
             run("stock", "a", "INSERT INTO parent VALUES (7, 0, 0)", "DELETE FROM parent WHERE id = 7");
             call("order", "stock", "statement", () -> independently("stock", Propagation.REQUIRES_NEW)
-                    .executeWithoutResult(status -> {
-                        jdbc("stock").execute("INSERT INTO parent VALUES (8, 0, 0)");
-                        status.setRollbackOnly();
-                    }));
+                    .executeWithoutResult(status -> jdbc("stock").execute("INSERT INTO parent VALUES (8, 0, 0)")));
         });
+        jdbc("stock").execute("DELETE FROM parent WHERE id = 8");
 
         assertThat(output).doesNotContain(CallProblem.DEPENDENT.tag(), CallProblem.POSSIBLY_DEPENDENT.tag());
     }
@@ -683,14 +671,11 @@ class RepeatedCallsIT {
     }
 
     @Test
-    void queryWithAFunctionDoesNotHideASwallowedRollback(CapturedOutput output) throws Exception {
-        inTransaction(() -> call("order", "stock", "b", () -> {
+    void queryWithAFunctionDoesNotHideASwallowedRollback() {
+        assertThatThrownBy(() -> inTransaction(() -> call("order", "stock", "b", () -> {
             jdbc("stock").execute("SELECT reverse('a')");
             fail("marked");
-        }));
-
-        assertThat(output.getAll().lines().filter(line -> line.contains(UNDONE)))
-                .hasSize(1);
+        }))).hasMessageContaining(UNDONE);
     }
 
     @Test

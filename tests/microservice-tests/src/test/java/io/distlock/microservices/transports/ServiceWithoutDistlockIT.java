@@ -80,9 +80,7 @@ class ServiceWithoutDistlockIT {
             assertThatThrownBy(() -> Cluster.inTransaction(order, () -> order.getBean(CallingService.ThirdParty.class)
                             .record(id)))
                     .hasMessageContainingAll(
-                            CallProblem.MISSPELLED_SERVICE.tag(),
-                            "'third-paty' has no address",
-                            "change it to 'third-party'");
+                            CallProblem.UNLISTED_ADDRESS.tag(), "listed service 'third-paty'");
         }
 
         assertThat(rows()).isZero();

@@ -365,14 +365,14 @@ class TransportContractIT {
     }
 
     @Test
-    void callToAThirdPartyWarnsEvenFromABreakerThread(CapturedOutput output) throws Exception {
-        inTransaction(
-                () -> assertThat(order.getBean(CallingService.ThirdParty.class).record(id))
-                        .isEqualTo(id));
+    void callToAnUnlistedAddressIsRejectedDespiteAFallback() {
+        assertThatThrownBy(() -> inTransaction(() -> assertThat(
+                                order.getBean(CallingService.ThirdParty.class).record(id))
+                        .isEqualTo("fallback")))
+                .isInstanceOf(TransactionRolledBackException.class)
+                .hasMessageContaining(CallProblem.UNLISTED_ADDRESS.tag());
 
-        assertThat(output)
-                .containsPattern("WARN.*Transaction 'order' sends POST to http://localhost:.*"
-                        + Pattern.quote(CallProblem.UNLISTED_ADDRESS.tag()));
+        assertThat(rows(Client.FEIGN)).isZero();
     }
 
     @Test

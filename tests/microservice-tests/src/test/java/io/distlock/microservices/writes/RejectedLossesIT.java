@@ -48,8 +48,7 @@ class RejectedLossesIT {
 
     private static final String UNDONE = CallProblem.UNDONE_WORK.tag();
     private static final String CHECKED = TransactionProblem.CHECKED_EXCEPTION.tag();
-    private static final String BY_ID = "distlock.diagnostics.reject=calls.undone-work";
-    private static final String NONE = "distlock.diagnostics.reject=";
+    private static final String DEFAULTS = "distlock.diagnostics.warn=";
 
     private static Cluster cluster;
     private static List<ConfigurableApplicationContext> called;
@@ -71,13 +70,13 @@ class RejectedLossesIT {
             cluster.jdbc(service).sql("CREATE TABLE item (id INT PRIMARY KEY)").update();
         }
         called = List.of(
-                start("stock", "account", ServiceMode.JOINED.configuration(), BY_ID),
-                start("account", "stock", ServiceMode.JTA.configuration(), BY_ID));
+                start("stock", "account", ServiceMode.JOINED.configuration(), DEFAULTS),
+                start("account", "stock", ServiceMode.JTA.configuration(), DEFAULTS));
     }
 
     @BeforeParameterizedClassInvocation
     static void startInitiator(String mode, boolean rejects) {
-        initiator = start("order", "stock", mode, rejects ? BY_ID : NONE);
+        initiator = start("order", "stock", mode, rejects ? DEFAULTS : DEFAULTS + CallProblem.UNDONE_WORK.id());
         Stream.concat(called.stream(), Stream.of(initiator))
                 .map(caller -> caller.getBean(TargetInstances.class))
                 .forEach(known -> called.forEach(service -> Cluster.eventually(() -> assertThat(
@@ -85,12 +84,12 @@ class RejectedLossesIT {
                         .contains(Cluster.address(service)))));
     }
 
-    private static ConfigurableApplicationContext start(String name, String callee, String mode, String rejected) {
+    private static ConfigurableApplicationContext start(String name, String callee, String mode, String accepted) {
         return cluster.start(
                 name,
                 WritingService.class,
                 mode,
-                rejected,
+                accepted,
                 "callee=" + callee,
                 "distlock.txn.idempotency.enabled=true",
                 "distlock.txn.timeout=100s");
@@ -122,14 +121,15 @@ class RejectedLossesIT {
         placeWithUndoneWork(() -> call("account", "undone-independently"));
 
         assertStored(!rejects);
-        assertThat(output.getAll().contains("committed without the work of")).isEqualTo(!rejects);
+        assertThat(output).contains(UNDONE);
     }
 
     @Test
     void undoneWorkOfAnIndirectCall() {
-        placeWithUndoneWork(() -> call("account", "forward/stock/undone"));
+        assertThatThrownBy(() -> orders.placeUnchecked(id, () -> call("account", "forward/stock/undone")))
+                .hasMessageContainingAll("Service 'account' voted to roll back", UNDONE);
 
-        assertStored(!rejects);
+        assertStored(false);
     }
 
     @Test
@@ -216,7 +216,7 @@ class RejectedLossesIT {
         if (rejects) {
             assertThatThrownBy(() -> orders.placeUnchecked(id, calls))
                     .isInstanceOf(UnexpectedRollbackException.class)
-                    .hasMessageContainingAll("cannot commit without the work of", "undone", UNDONE);
+                    .hasMessageContainingAll("lacks the work of", "undone", UNDONE);
         } else {
             orders.placeUnchecked(id, calls);
         }

@@ -35,7 +35,7 @@ class ReleasedCalledService {
 
     @Test
     void onlyTheOrderWithoutALossIsStored() {
-        order.launch("losses-order", stock, "distlock.diagnostics.reject=calls.undone-work");
+        order.launch("losses-order", stock);
         stock.launch("old-losses-stock", order);
         assertThat(order.awaitReady().value("released")).isEqualTo("false");
         assertThat(stock.awaitReady().value("released")).isEqualTo("true");

@@ -86,10 +86,13 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         Optional<Throwable> failure = handle(work);
         failure.ifPresent(details()::setException);
         failure.filter(any -> failureDooms(branch, SERVER_ERROR)).ifPresent(branch::failed);
+        if (responseStatus >= REDIRECTION) {
+            requiredWrites().failureReported();
+        }
         String vote = vote(manager, status);
         callbacks.leave(support.watcher());
-        rollbackCause().ifPresentOrElse(this::logRollback, this::logFailure);
         Stream.concat(failure.stream(), rollbackCause().stream()).forEach(cause -> Rejections.record(this, cause));
+        rollbackCause().ifPresentOrElse(this::logRollback, this::logFailure);
         return new IncomingBranches.Done(vote, branch.writesHeader(causeForCallers()), failure);
     }
 
@@ -112,6 +115,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
                         .orElse("");
         String handler = request.handler().get();
         boolean hasWarned = responseStatus < REDIRECTION
+                && writes().rejection().isEmpty() // the handler is not to blame for a rejection
                 && problems()
                         .application()
                         .warn(
@@ -233,7 +237,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
         delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
             if (responseStatus < REDIRECTION && isUndone()) {
-                delegate.writes().undone();
+                delegate.writes().undone(ConnectionWork.current().isStatementUndone());
             }
             if (ConnectionWork.current().runsLocalTransactions()) {
                 support.warnings().checkCallbacks(problems()); // theirs have only just been registered

@@ -65,7 +65,9 @@ final class RequiredServices {
             if (!ServiceList.areReplacedInTest(environment)) {
                 ApplicationProblems.of(beans)
                         .report(
-                                CallProblem.UNCHECKED_WRITES,
+                                ServiceList.areDisabled(environment)
+                                        ? CallProblem.DISABLED_WRITE_CHECK
+                                        : CallProblem.UNCHECKED_WRITES,
                                 DistributedTransactionConfigurationException.describe(method));
             }
             return List.of();

@@ -26,7 +26,6 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * Distributed transactions in the form of Spring's transaction managers: propagation, synchronizations, which come after the global
@@ -164,7 +163,7 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
             TransactionProblem problem = isIntended
                     ? TransactionProblem.NEW_INSIDE_LOCAL_TRANSACTION
                     : TransactionProblem.INSIDE_LOCAL_TRANSACTION;
-            if (TestTransactions.isActive() || isInCallbackAfterCommit()) {
+            if (TestTransactions.isActive() || CallbackFrames.isAfterCommit()) {
                 problems.warn(problem, options.name(), remedyInsideLocal(isIntended));
             } else {
                 problems.report(problem, options.name(), remedyInsideLocal(isIntended));
@@ -187,14 +186,6 @@ public final class DistributedTransactionManager extends AbstractPlatformTransac
                 && TransactionSynchronizationManager.getResourceMap().values().stream()
                         .anyMatch(bound -> bound instanceof ResourceHolderSupport holder
                                 && holder.isSynchronizedWithTransaction());
-    }
-
-    /** A rejection there would follow the commit, and lose the work of the callback. Spring offers no other way to recognize it. */
-    private static boolean isInCallbackAfterCommit() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(
-                        frame -> frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
-                                && frame.getMethodName().startsWith("invokeAfter")));
     }
 
     private String remedyInsideLocal(boolean isIntended) {

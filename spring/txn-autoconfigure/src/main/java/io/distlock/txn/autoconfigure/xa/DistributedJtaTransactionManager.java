@@ -90,6 +90,7 @@ final class DistributedJtaTransactionManager extends JtaTransactionManager imple
                 && ThreadTransaction.current().isPresent()) {
             throw JtaProblem.NESTED_CALL.rejection(NestedTransactionNotSupportedException::new, name(definition));
         }
+        ManualBindingCheck.entering(definition);
         transactions.begin(TransactionOptions.of(name(definition))
                 .withTimeout(timeoutOf(definition).orElse(timeout)));
         ((TransactionObject) object).mayWrite = !definition.isReadOnly();

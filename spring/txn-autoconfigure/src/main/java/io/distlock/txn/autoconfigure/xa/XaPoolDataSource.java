@@ -1,5 +1,7 @@
 package io.distlock.txn.autoconfigure.xa;
 
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
+import java.util.Objects;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.autoconfigure.StartupRecovery;
 import io.distlock.txn.autoconfigure.database.FirstCallLimit;
@@ -90,7 +92,9 @@ final class XaPoolDataSource extends EnlistingDataSource implements BeanNameAwar
         if (named != null) {
             resources.connected(named);
         }
-        return connection;
+        return transactions.get().current().isPresent()
+                ? connection
+                : (Connection) Objects.requireNonNull(ManualBindingCheck.guard(Connection.class, connection));
     }
 
     @Override

@@ -170,9 +170,15 @@ class WritesToTests {
     }
 
     @Test
-    void withoutPropagationStartupWarns(CapturedOutput output) {
-        alone.run(context -> {
-            assertThat(output).contains(CallProblem.UNCHECKED_WRITES.tag());
+    void withoutPropagationStartupFails() {
+        alone.run(context ->
+                assertThat(context).getFailure().hasStackTraceContaining(CallProblem.UNCHECKED_WRITES.tag()));
+    }
+
+    @Test
+    void disabledPropagationOnlyWarns(CapturedOutput output) {
+        alone.withPropertyValues("distlock.txn.http.enabled=false").run(context -> {
+            assertThat(output).contains(CallProblem.DISABLED_WRITE_CHECK.tag());
             assertThatNoException().isThrownBy(context.getBean(Orders.class)::place);
         });
     }

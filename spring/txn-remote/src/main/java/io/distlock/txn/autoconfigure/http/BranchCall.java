@@ -1,10 +1,13 @@
 package io.distlock.txn.autoconfigure.http;
 
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.autoconfigure.OutsideText;
 import io.distlock.txn.autoconfigure.http.CallListener.End;
+import io.distlock.txn.conflict.DatabaseWrites;
 import io.distlock.txn.conflict.Failure;
 import io.distlock.txn.engine.AdoptingTransaction;
+import io.distlock.txn.engine.RequiredWrites;
 import io.distlock.txn.engine.TransactionDetails;
 import io.distlock.txn.remote.OutgoingCall;
 import io.distlock.txn.remote.RemoteCallException;
@@ -27,6 +30,7 @@ public final class BranchCall implements OutgoingBranch {
     private static final int NOT_MODIFIED = 304;
     private static final int ERROR = 400;
     private static final int UNAUTHORIZED = 401;
+    private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
 
     private final HttpTarget target;
@@ -37,10 +41,16 @@ public final class BranchCall implements OutgoingBranch {
     private final CallGuard.Permit permit;
     private final ProtocolSupport support;
     private final Consumer<End> onEnd;
+    private final boolean isDiscardable;
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** @param description names the request in messages */
-    record Request(String description, OutgoingCall call, Optional<String> writes) {}
+    /**
+     * @param description names the request in messages
+     * @param isOptional whether the transaction may commit without its work
+     * @param isSafe whether its method promises to change nothing
+     */
+    record Request(
+            String description, OutgoingCall call, Optional<String> writes, boolean isOptional, boolean isSafe) {}
 
     BranchCall(
             HttpTarget target,
@@ -57,6 +67,7 @@ public final class BranchCall implements OutgoingBranch {
         this.permit = permit;
         this.support = support;
         this.onEnd = onEnd;
+        this.isDiscardable = request.isOptional() && call.makeOptional();
         TransactionDetails.of(transaction).callStarted(call.branch(), request.description());
     }
 
@@ -98,7 +109,7 @@ public final class BranchCall implements OutgoingBranch {
 
     @Override
     public void responded(boolean successful, String status, List<String> votes, List<String> writes) {
-        responded(successful ? OK : SERVER_ERROR, status, votes, writes);
+        responded(successful ? OK : SERVER_ERROR, status, votes, writes, false);
     }
 
     /**
@@ -108,10 +119,10 @@ public final class BranchCall implements OutgoingBranch {
      * @param writes all values of {@link io.distlock.txn.remote.RemoteHeaders#WRITES}
      */
     public void responded(int status, List<String> answers, List<String> writes) {
-        responded(status, Integer.toString(status), answers, writes);
+        responded(status, Integer.toString(status), answers, writes, true);
     }
 
-    private void responded(int status, String statusText, List<String> answers, List<String> writes) {
+    private void responded(int status, String statusText, List<String> answers, List<String> writes, boolean isHttp) {
         if (!ended.compareAndSet(false, true)) {
             return;
         }
@@ -131,12 +142,28 @@ public final class BranchCall implements OutgoingBranch {
         }
         if (isRedirect(status)) {
             fail(answers, redirect(status));
-        } else if (status >= ERROR && !transaction.options().rollbackOnBranchFailure()) {
+        } else if (status >= ERROR && isDiscardable) {
             // its vote would doom the transaction, whose owner has said that it may live without
             fail(answers, "returned %s (%s)".formatted(statusText, call.cause(writes)));
         } else {
             call.answered(answers, writes, () -> "%s returned %s".formatted(describeRequest(), statusText));
+            if (!request.isOptional() && !request.isSafe()) {
+                requireWork(status, isHttp);
+            }
             onEnd.accept(End.ANSWERED);
+        }
+    }
+
+    /** RPC frameworks do not distinguish reads from writes, so only the statements of a call show that it was meant to write. */
+    private void requireWork(int status, boolean isHttp) {
+        RequiredWrites required = RequiredWrites.of(transaction).orElseThrow();
+        if (isHttp && status >= ERROR && status != NOT_FOUND) {
+            required.callFailed(
+                    CallProblem.CAUGHT_FAILURE,
+                    "service '%s' returned %d for %s".formatted(target.name(), status, describeRequest()));
+        } else if (!call.undone().isEmpty()
+                && (isHttp || call.hasReportedWrites() || call.undone().contains(DatabaseWrites.UNDONE_STATEMENT))) {
+            required.callFailed(CallProblem.UNDONE_WORK, call.undone().get(0));
         }
     }
 

@@ -36,7 +36,6 @@ final class ProtocolSupport {
     private long startedNanos;
     private long validUntilNanos;
     private Result last = Result.PRESENT;
-    private boolean responded;
     private boolean missing;
 
     /** A call has succeeded without a vote, and no probe has found distlock since. */
@@ -85,16 +84,7 @@ final class ProtocolSupport {
         return true;
     }
 
-    /** Whether a probe has failed, and nothing has ever responded at the address of the service. Waits as {@link #isMissing} does. */
-    boolean isUnreachable(Duration patience) {
-        awaitProbe("", patience);
-        synchronized (this) {
-            return !responded && last == Result.UNREACHABLE;
-        }
-    }
-
     synchronized void voted() {
-        responded = true;
         hasVoted = true;
         if (onTrial) {
             onTrial = false;
@@ -154,7 +144,6 @@ final class ProtocolSupport {
         probesBlocked &= !returned && result != Result.PRESENT && result != Result.MIXED;
         last = result;
         hasAnsweredProbe |= result == Result.PRESENT || result == Result.MIXED;
-        responded |= result != Result.UNREACHABLE;
         suspected &= result != Result.PRESENT && !probesBlocked;
         missing = switch (result) {
             case PRESENT -> false;

@@ -2,27 +2,19 @@ package io.distlock.txn.autoconfigure.http;
 
 import io.distlock.spring.settings.NearestName;
 import java.net.URI;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** Recognizes independent services and misspelled participants by the names under which clients address them. Thread-safe. */
+/** Recognizes independent services by the names under which clients address them. Thread-safe. */
 final class ServiceNames {
-
-    private static final int TYPO_LENGTH_MIN = 5;
-    private static final Pattern SEPARATOR = Pattern.compile("[-_.]");
-
-    /** Distinguishes siblings such as {@code shard1} and {@code shard2}, or {@code service-a} and {@code service-b}. */
-    private static final Pattern ORDINAL = Pattern.compile("([-_.][a-zA-Z]|\\d+)$");
 
     private final Set<String> independent = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final HttpTargets independentUrls;
@@ -110,40 +102,6 @@ final class ServiceNames {
         return Stream.concat(
                 request.clientName().stream(),
                 ofHost(String.valueOf(request.uri().getRawAuthority())));
-    }
-
-    /** Whether two names differ only in separators, or in one added, replaced or swapped character. */
-    static boolean isTypo(String listed, String used) {
-        if (ORDINAL.matcher(listed)
-                .replaceFirst("")
-                .equalsIgnoreCase(ORDINAL.matcher(used).replaceFirst(""))) {
-            return false;
-        }
-        String a = NearestName.uniform(listed);
-        String b = NearestName.uniform(used);
-        int at = Arrays.mismatch(a.toCharArray(), b.toCharArray());
-        if (at < 0) {
-            return true;
-        }
-        return Math.max(distinctLength(listed, used), distinctLength(used, listed)) >= TYPO_LENGTH_MIN
-                && (without(a, at).equals(b)
-                        || without(b, at).equals(a)
-                        || without(a, at).equals(without(b, at))
-                        || (without(a, at).equals(without(b, at + 1))
-                                && without(a, at + 1).equals(without(b, at))));
-    }
-
-    /** Omits shared words, because {@code oms-service} and {@code sms-service} are no more alike than {@code oms} and {@code sms}. */
-    private static int distinctLength(String name, String other) {
-        return SEPARATOR
-                .splitAsStream(name)
-                .filter(word -> SEPARATOR.splitAsStream(other).noneMatch(word::equalsIgnoreCase))
-                .mapToInt(String::length)
-                .sum();
-    }
-
-    private static String without(String name, int index) {
-        return index < name.length() ? name.substring(0, index) + name.substring(index + 1) : name;
     }
 
     /** The first label of a Kubernetes host is its service. That of another host may belong to a third party. */

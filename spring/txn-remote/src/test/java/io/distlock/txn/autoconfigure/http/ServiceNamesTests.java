@@ -23,27 +23,6 @@ class ServiceNamesTests {
 
     @ParameterizedTest
     @CsvSource({
-        "stok, stock, true",
-        "stocks, STOCK, true",
-        "stcok, stock, true",
-        "stick, stock, true",
-        "mall-stock, mall_stock, true",
-        "stock, STOCK, false",
-        "stock, store, false",
-        "oms, sms, false",
-        "oms-service, sms-service, false",
-        "mall-pms, mall-sms, false",
-        "stok-service, stock-service, true",
-        "oms-servce, oms-service, true",
-        "shard1, shard2, false",
-        "service-a, service-b, false"
-    })
-    void recognizesTypos(String listed, String used, boolean typo) {
-        assertThat(ServiceNames.isTypo(listed, used)).isEqualTo(typo);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
         "lb://ids/next, true",
         "http://ids:8080/next, true",
         "https://ids.shop.svc.cluster.local/next, true",

@@ -13,8 +13,6 @@ final class StockSteps {
 
     private StockSteps() {}
 
-    record Result(String code) {}
-
     static class Mandatory {
 
         private final StockService service;
@@ -27,25 +25,6 @@ final class StockSteps {
         @DistributedTransaction(propagation = Propagation.MANDATORY)
         public void deduct(@RequestParam String item, @RequestParam int quantity) {
             service.take(item, quantity);
-        }
-    }
-
-    static class ErrorCode {
-
-        private final StockService service;
-
-        ErrorCode(StockService service) {
-            this.service = service;
-        }
-
-        @PostMapping("/deduct")
-        public Result deduct(@RequestParam String item, @RequestParam int quantity) {
-            try {
-                service.take(item, quantity);
-                return new Result("OK");
-            } catch (RuntimeException e) {
-                return new Result("OUT_OF_STOCK"); // status 200
-            }
         }
     }
 

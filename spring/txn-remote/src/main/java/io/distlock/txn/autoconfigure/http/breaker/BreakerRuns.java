@@ -1,10 +1,9 @@
 package io.distlock.txn.autoconfigure.http.breaker;
 
-import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.TransactionRolledBackException;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
-import io.distlock.txn.autoconfigure.manager.RunningStep;
+import io.distlock.txn.autoconfigure.http.CallOrigin;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
@@ -34,30 +33,30 @@ public final class BreakerRuns {
     Optional<Run> begin(String breaker) {
         boolean rollsBack = exempt.get() == null && caller.hasTargets();
         exempt.remove();
-        return caller.currentOrCarried().map(transaction -> new Run(breaker, transaction, rollsBack));
+        return caller.origin().map(origin -> new Run(breaker, origin, rollsBack));
     }
 
     /** One execution of a breaker in a transaction. Thread-safe. */
     final class Run {
 
         private final String breaker;
-        private final Transaction transaction;
+        private final CallOrigin origin;
         private final boolean rollsBack;
-        private final Thread origin = Thread.currentThread();
-        private final Optional<RunningStep> step = RunningStep.current();
+        private final Thread thread = Thread.currentThread();
         private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.PENDING);
 
-        private Run(String breaker, Transaction transaction, boolean rollsBack) {
+        private Run(String breaker, CallOrigin origin, boolean rollsBack) {
             this.breaker = breaker;
-            this.transaction = transaction;
+            this.origin = origin;
             this.rollsBack = rollsBack;
         }
 
         /** Runs the guarded work, on whichever thread the breaker chose. */
         <T extends @Nullable Object> T execute(Supplier<T> work) {
             started();
-            try (TransactionCoordinator.Scope resumed = RunningStep.resume(step)) {
-                return Thread.currentThread().equals(origin) ? work.get() : caller.carrying(transaction, work);
+            try (TransactionCoordinator.Scope carried =
+                    Thread.currentThread().equals(thread) ? () -> {} : caller.carry(origin)) {
+                return work.get();
             } catch (RuntimeException e) {
                 failed();
                 throw e;
@@ -80,14 +79,15 @@ public final class BreakerRuns {
             boolean mustRollBack =
                     switch (progress.getAndSet(Progress.ABANDONED)) {
                         case STARTED -> true; // a timeout: the call may yet succeed, in addition to the fallback
-                        case PENDING, ABANDONED -> transaction.options().rollbackOnBranchFailure();
+                        case PENDING, ABANDONED -> !origin.isOptional();
                         case FAILED -> cause instanceof TimeoutException; // the breaker interrupted it
                     };
             if (rollsBack && mustRollBack) {
-                transaction.setRollbackOnly(new TransactionRolledBackException(
-                        "Circuit breaker '%s' rejected or abandoned a call, which a fallback cannot replace in a transaction: %s"
-                                .formatted(breaker, cause),
-                        cause));
+                origin.transaction()
+                        .setRollbackOnly(new TransactionRolledBackException(
+                                "Circuit breaker '%s' rejected or abandoned a call, which a fallback cannot replace in a transaction: %s"
+                                        .formatted(breaker, cause),
+                                cause));
             }
         }
     }

@@ -1,12 +1,11 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
 import io.distlock.txn.Transaction;
-import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCall;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
+import io.distlock.txn.autoconfigure.http.CallOrigin;
 import io.distlock.txn.autoconfigure.http.Headers;
 import io.distlock.txn.autoconfigure.http.OutgoingRequest;
-import io.distlock.txn.autoconfigure.manager.RunningStep;
 import io.distlock.txn.remote.RemoteHeaders;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,16 +18,14 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Makes requests to configured services branches of a transaction: that of the thread which called the client, else that of the Reactor
- * context, else that of the thread which subscribes. Each subscription is a branch. Thread-safe.
+ * Makes requests to configured services branches of a transaction: that of the thread which built the request, else that of the Reactor
+ * context, which includes a thread that blocks on the chain, else that of the thread which subscribes. Each subscription is a branch.
+ * Thread-safe.
  */
 public final class BranchExchangeFilter implements ExchangeFilterFunction {
 
-    /** Attribute of a request: the transaction of the thread that called the client. */
-    private static final String TRANSACTION = Transaction.class.getName();
-
-    /** Attribute of a request: the step, if any, that the thread which called the client was running. */
-    private static final String STEP = RunningStep.class.getName();
+    /** Attribute of a request: the origin on the thread that built it. */
+    private static final String ORIGIN = CallOrigin.class.getName();
 
     private final Supplier<BranchCaller> caller;
 
@@ -41,10 +38,8 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         return builder.filters(filters -> {
             if (filters.stream().noneMatch(BranchExchangeFilter.class::isInstance)) {
                 filters.add(0, this);
-                builder.defaultRequest(request -> caller.get().current().ifPresent(transaction -> {
-                    request.attribute(TRANSACTION, transaction);
-                    RunningStep.current().ifPresent(step -> request.attribute(STEP, step));
-                }));
+                builder.defaultRequest(
+                        request -> caller.get().origin().ifPresent(origin -> request.attribute(ORIGIN, origin)));
             }
         });
     }
@@ -57,7 +52,8 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                             .headers(headers -> Headers.remove(headers, RemoteHeaders.CONTEXT))
                             .build()
                     : request;
-            return open(request, context)
+            return caller.get()
+                    .open(new OutgoingRequest(request.method().name(), request.url()), origin(request, context))
                     .map(call -> send(call, clean, next))
                     // A request that a filter makes during another call, such as for a token, inherits that call's
                     // context.
@@ -65,24 +61,12 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
         });
     }
 
-    private Optional<BranchCall> open(ClientRequest request, ContextView context) {
-        try (TransactionCoordinator.Scope step =
-                RunningStep.resume(request.attribute(STEP).map(RunningStep.class::cast))) {
-            OutgoingRequest outgoing = new OutgoingRequest(request.method().name(), request.url());
-            Optional<Transaction> transaction = transaction(request, context);
-            Optional<BranchCall> call = caller.get().open(outgoing, transaction);
-            if (call.isEmpty() && transaction.isEmpty()) {
-                ResponseDelivery.transaction().ifPresent(left -> caller.get().reportChained(outgoing, left));
-            }
-            return call;
-        }
-    }
-
-    private Optional<Transaction> transaction(ClientRequest request, ContextView context) {
-        return request.attribute(TRANSACTION)
-                .map(Transaction.class::cast)
-                .or(() -> context.getOrEmpty(Transaction.class))
-                .or(caller.get()::current);
+    private Optional<CallOrigin> origin(ClientRequest request, ContextView context) {
+        return request.attribute(ORIGIN)
+                .map(CallOrigin.class::cast)
+                .or(() -> context.<Transaction>getOrEmpty(Transaction.class).map(CallOrigin::of))
+                .or(() -> context.getOrEmpty(BlockingOrigin.keyOf(caller.get())))
+                .or(caller.get()::origin);
     }
 
     private static Mono<ClientResponse> send(BranchCall call, ClientRequest request, ExchangeFunction next) {
@@ -103,7 +87,6 @@ public final class BranchExchangeFilter implements ExchangeFilterFunction {
                 .map(CompleteResponses::withoutInternalHeaders)
                 .doOnError(call::failed)
                 .doFinally(signal -> call.failed(new IllegalStateException("No response, but " + signal)))
-                .transform(result -> ResponseDelivery.marking(result, call.transaction()))
                 .contextWrite(context -> context.put(BranchCall.class, call));
     }
 }

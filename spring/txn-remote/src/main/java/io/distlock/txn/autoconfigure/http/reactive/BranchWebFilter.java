@@ -186,7 +186,7 @@ final class BranchWebFilter implements WebFilter, Ordered {
                             branch, request.getMethod(), incoming.handler().get());
                 }
                 Waits.get(handled);
-                if (HandledExceptionMarker.isOn(exchange)) {
+                if (BranchResultHandler.hasHandledException(exchange)) {
                     IncomingBranches.exceptionHandled(
                             branch,
                             exchange.getResponse().status(),

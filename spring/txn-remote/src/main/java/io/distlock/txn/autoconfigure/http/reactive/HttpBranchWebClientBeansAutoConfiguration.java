@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.http.reactive;
 
+import io.distlock.txn.TransactionCoordinator;
 import io.distlock.txn.autoconfigure.http.BranchCaller;
 import io.distlock.txn.autoconfigure.http.HttpBranchAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -8,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.support.WebClientHttpServiceGroupConfigurer;
@@ -21,6 +23,13 @@ public final class HttpBranchWebClientBeansAutoConfiguration {
     @Bean
     static WebClientBeans httpBranchWebClientBeans(ObjectProvider<BranchCaller> caller) {
         return new WebClientBeans(new BranchExchangeFilter(SingletonSupplier.of(() -> caller.getObject())::obtain));
+    }
+
+    /** Needs the coordinator, so that no thread of Reactor has to create it. */
+    @Bean
+    @Lazy(false)
+    BlockingOrigin httpBranchBlockingOrigin(BranchCaller caller, TransactionCoordinator coordinator) {
+        return BlockingOrigin.register(caller);
     }
 
     /** For applications without Spring Boot's client module, which applies the customizers to groups. */

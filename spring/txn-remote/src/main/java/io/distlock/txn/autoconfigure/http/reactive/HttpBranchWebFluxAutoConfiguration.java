@@ -17,6 +17,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.reactive.DispatcherHandler;
+import org.springframework.web.reactive.HandlerAdapter;
 import org.springframework.web.reactive.HandlerResultHandler;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.adapter.WebHttpHandlerBuilder;
@@ -57,8 +58,13 @@ public final class HttpBranchWebFluxAutoConfiguration {
     }
 
     @Bean
-    HandledExceptionMarker httpBranchHandledExceptionMarker(ObjectProvider<HandlerResultHandler> handlers) {
-        return new HandledExceptionMarker(handlers);
+    BranchResultHandler httpBranchResultHandler(ObjectProvider<HandlerResultHandler> handlers) {
+        return new BranchResultHandler(handlers);
+    }
+
+    @Bean
+    HandlerPublishers httpBranchHandlerPublishers(ObjectProvider<HandlerAdapter> adapters) {
+        return new HandlerPublishers(adapters);
     }
 
     /** Comes last, because other filters, such as Spring Security's, can continue on another thread. */

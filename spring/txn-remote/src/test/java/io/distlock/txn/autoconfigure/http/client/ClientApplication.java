@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.HttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.imperative.ImperativeHttpClientAutoConfiguration;
 import org.springframework.boot.http.client.autoconfigure.reactive.ReactiveHttpClientAutoConfiguration;
+import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.restclient.autoconfigure.RestClientAutoConfiguration;
 import org.springframework.boot.restclient.autoconfigure.RestTemplateAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -52,6 +53,7 @@ final class ClientApplication {
                 .withConfiguration(AutoConfigurations.of(
                         DistributedTransactionAutoConfiguration.class,
                         DistributedTransactionAdviceAutoConfiguration.class,
+                        ReactorAutoConfiguration.class,
                         HttpBranchAutoConfiguration.class,
                         HttpBranchClientBeansAutoConfiguration.class,
                         HttpBranchWebClientBeansAutoConfiguration.class))

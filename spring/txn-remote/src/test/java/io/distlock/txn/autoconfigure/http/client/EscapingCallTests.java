@@ -12,7 +12,6 @@ import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.Outcome;
 import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionCoordinator;
-import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.http.CallGuard;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
 import io.distlock.txn.autoconfigure.http.client.StubServer.Received;
@@ -43,6 +42,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
@@ -53,7 +54,7 @@ import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
 import reactor.core.scheduler.Schedulers;
 
-/** A call that can survive a rollback joins the transaction or is reported. */
+/** A call that can survive a rollback joins the transaction or is rejected. */
 @SuppressWarnings("removal") // RestTemplate
 class EscapingCallTests {
 
@@ -70,43 +71,48 @@ class EscapingCallTests {
 
     @ParameterizedTest
     @EnumSource
-    void unsafeRequestToAnUnlistedAddressWarnsOncePerMethod(Client client) {
-        calling(stock).run(context -> {
-            Runnable call = client.post(context, other.url() + "/debit?token=hidden");
+    void unsafeRequestToAnUnlistedAddressIsNotSent(Client client) {
+        calling(stock).run(context -> assertThat(
+                        inTransaction(context, client.post(context, other.url() + "/debit?token=hidden")))
+                .hasMessageContainingAll(
+                        CallProblem.UNLISTED_ADDRESS.tag(), "Transaction 'order' sends POST to " + other.url())
+                .hasMessageNotContaining("hidden"));
 
-            assertThat(inTransaction(context, call)).isNull();
-            assertThat(inTransaction(context, call)).isNull();
-            assertThat(inTransaction(context, TransactionOptions.of("refund").withTimeout(ORDER.timeout()), call))
-                    .isNull();
-        });
+        assertThat(other.requests("/")).isEmpty();
+    }
 
-        assertThat(warnings.text())
-                .contains(CallProblem.UNLISTED_ADDRESS.tag())
-                .containsOnlyOnce("Transaction 'order' sends POST to " + other.url())
-                .containsOnlyOnce("Transaction 'refund' sends POST to " + other.url())
-                .doesNotContain("hidden");
+    @ParameterizedTest
+    @EnumSource
+    void afterCommitCallbackMayCallAnyAddress(Client client) {
+        calling(stock).run(context -> assertThat(inTransaction(
+                        context,
+                        () -> TransactionSynchronizationManager.registerSynchronization(
+                                new TransactionSynchronization() {
+                                    @Override
+                                    public void afterCommit() {
+                                        client.post(context, other.url()).run();
+                                    }
+                                })))
+                .isNull());
+
+        assertThat(other.requests("/")).hasSize(1);
     }
 
     @Test
-    void transactionThatTheApplicationBindsItselfFollowsItsActions() {
-        calling(stock)
-                .withPropertyValues("distlock.diagnostics.reject=calls.unlisted-address")
-                .run(context -> {
-                    TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
-                    RestClient client =
-                            context.getBean(RestClient.Builder.class).build();
-                    Transaction transaction = coordinator.begin(ORDER);
+    void transactionThatTheApplicationBindsItselfRejectsItToo() {
+        calling(stock).run(context -> {
+            TransactionCoordinator coordinator = context.getBean(TransactionCoordinator.class);
+            RestClient client = context.getBean(RestClient.Builder.class).build();
+            Transaction transaction = coordinator.begin(ORDER);
 
-                    try (TransactionCoordinator.Scope bound = coordinator.bind(transaction)) {
-                        assertThatThrownBy(() -> client.post()
-                                        .uri(other.url())
-                                        .retrieve()
-                                        .toBodilessEntity())
-                                .hasStackTraceContaining(CallProblem.UNLISTED_ADDRESS.tag());
-                    }
+            try (TransactionCoordinator.Scope bound = coordinator.bind(transaction)) {
+                assertThatThrownBy(
+                                () -> client.post().uri(other.url()).retrieve().toBodilessEntity())
+                        .hasStackTraceContaining(CallProblem.UNLISTED_ADDRESS.tag());
+            }
 
-                    assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
-                });
+            assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
+        });
 
         assertThat(other.requests("/")).isEmpty();
     }

@@ -4,6 +4,7 @@ import static io.distlock.txn.autoconfigure.http.client.ClientApplication.ORDER;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.calling;
 import static io.distlock.txn.autoconfigure.http.client.ClientApplication.inTransaction;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.txn.autoconfigure.http.client.ClientApplication.Client;
@@ -79,17 +80,19 @@ class ServiceWithoutDistlockTests {
     }
 
     @Test
-    void transactionThatToleratesFailedBranchesStillCommits() {
+    void optionalCallIsNotSentEither() {
         stock.respondToProbes(404, 200);
 
         calling(stock).run(context -> {
             Runnable call = Client.REST_CLIENT.post(context, stock.url() + "/take");
 
-            assertThat(inTransaction(context, ORDER.withRollbackOnBranchFailure(false), call))
+            assertThat(inTransaction(context, ORDER.withRollbackOnBranchFailure(false), () -> assertThat(
+                                    catchThrowable(call::run))
+                            .hasMessageContaining(CallProblem.SERVICE_WITHOUT_DISTLOCK.tag())))
                     .isNull();
         });
 
-        assertThat(warnings.text()).contains("changes of this call remain");
+        assertThat(stock.requests("/take")).isEmpty();
     }
 
     @Test
@@ -123,11 +126,9 @@ class ServiceWithoutDistlockTests {
                         }
                         assertThat(inTransaction(
                                         context, Client.REST_CLIENT.post(context, gateway.url() + "/payment/charge")))
-                                .isNull();
+                                .hasMessageContaining(CallProblem.UNLISTED_ADDRESS.tag());
                     });
         }
-
-        assertThat(warnings.text()).contains(CallProblem.UNLISTED_ADDRESS.tag());
     }
 
     @Test

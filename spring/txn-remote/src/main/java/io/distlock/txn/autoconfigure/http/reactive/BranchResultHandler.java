@@ -9,20 +9,20 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /**
- * Marks exchanges whose response was made by an {@link ExceptionHandler}, because its status need not tell that the work has failed. The
- * application's own handler then writes the response as usual. Thread-safe.
+ * Observes the results of incoming calls, and then lets the application's own handler write the response. It marks the result's publisher, and
+ * records a response that an {@link ExceptionHandler} has made, because its status need not show that the work has failed. Thread-safe.
  */
-final class HandledExceptionMarker implements HandlerResultHandler, Ordered {
+final class BranchResultHandler implements HandlerResultHandler, Ordered {
 
-    private static final String ATTRIBUTE = HandledExceptionMarker.class.getName();
+    private static final String ATTRIBUTE = BranchResultHandler.class.getName();
 
     private final ObjectProvider<HandlerResultHandler> handlers;
 
-    HandledExceptionMarker(ObjectProvider<HandlerResultHandler> handlers) {
+    BranchResultHandler(ObjectProvider<HandlerResultHandler> handlers) {
         this.handlers = handlers;
     }
 
-    static boolean isOn(ServerWebExchange exchange) {
+    static boolean hasHandledException(ServerWebExchange exchange) {
         return exchange.getAttributes().containsKey(ATTRIBUTE);
     }
 
@@ -34,17 +34,23 @@ final class HandledExceptionMarker implements HandlerResultHandler, Ordered {
 
     @Override
     public boolean supports(HandlerResult result) {
-        return result.getReturnTypeSource().hasMethodAnnotation(ExceptionHandler.class);
+        return BranchThread.isAnyCurrent() || isOfExceptionHandler(result);
     }
 
     @Override
     public Mono<Void> handleResult(ServerWebExchange exchange, HandlerResult result) {
-        exchange.getAttributes().put(ATTRIBUTE, true);
+        if (isOfExceptionHandler(result)) {
+            exchange.getAttributes().put(ATTRIBUTE, true);
+        }
         return handlers.orderedStream()
                 .filter(handler -> handler != this && handler.supports(result))
                 .findFirst()
-                .map(handler -> handler.handleResult(exchange, result))
+                .map(handler -> HandlerPublishers.mark(handler.handleResult(exchange, result)))
                 .orElseGet(() -> Mono.error(
                         new IllegalStateException("No HandlerResultHandler for " + result.getReturnTypeSource())));
+    }
+
+    private static boolean isOfExceptionHandler(HandlerResult result) {
+        return result.getReturnTypeSource().hasMethodAnnotation(ExceptionHandler.class);
     }
 }
