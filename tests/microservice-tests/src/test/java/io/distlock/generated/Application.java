@@ -64,7 +64,7 @@ final class Application implements AutoCloseable {
                         // Runs are sequential, so a statement can only wait for its own branch, which never ends first.
                         "distlock.txn.lock-wait=1s",
                         // Their session locks guard no rows.
-                        "distlock.diagnostics.warn=joined.session-lock-released,joined.second-connection-commit",
+                        "distlock.diagnostics.warn=joined.session-lock-released,joined.second-connection-commit,calls.undone-work",
                         "distlock.txn.timeout=100s")
                 .run();
     }

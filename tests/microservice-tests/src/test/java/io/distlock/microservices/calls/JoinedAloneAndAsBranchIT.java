@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.Problem;
+import io.distlock.diagnostics.catalog.CallProblem;
 import io.distlock.diagnostics.catalog.JoinedProblem;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
@@ -44,7 +45,6 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
         "without-transaction, routed, 99",
         "change-without-transaction, plain, 100",
         "change-without-transaction, open-in-view, 100",
-        "overdraw, plain, 100",
         "take-then-overdraw, plain, 99",
         "overdraw-then-take, open-in-view, 99"
     })
@@ -96,13 +96,20 @@ class JoinedAloneAndAsBranchIT extends AloneAndAsBranchContract {
         assertThat(effects(sku)).hasSize(12);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"not-found", "unavailable"})
-    void caughtFailureOfACallThatWroteNothingDoomsNothing(String handler) throws Exception {
+    @Test
+    void handlerThatHidesItsOnlyRollbackIsRejected() {
+        String sku = item();
+
+        assertThatThrownBy(() -> Cluster.inTransaction(order, () -> call("overdraw", sku)))
+                .hasMessageContaining(CallProblem.UNDONE_WORK.tag());
+    }
+
+    @Test
+    void caughtNotFoundDoomsNothing() throws Exception {
         String sku = item();
 
         Cluster.inTransaction(order, () -> {
-            assertThatThrownBy(() -> call(handler, sku)).isInstanceOf(HttpStatusCodeException.class);
+            assertThatThrownBy(() -> call("not-found", sku)).isInstanceOf(HttpStatusCodeException.class);
             call("jdbc", sku);
         });
 

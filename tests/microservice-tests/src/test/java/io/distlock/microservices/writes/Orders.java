@@ -35,6 +35,11 @@ class Orders {
         work.run();
     }
 
+    @DistributedTransaction(rollbackOnBranchFailure = false)
+    public void optionally(Runnable work) {
+        work.run();
+    }
+
     @Idempotent(key = "#id")
     @DistributedTransaction(writesTo = "${callee}")
     public void placeOnce(String id, String callee) {

@@ -65,6 +65,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     private final OutermostMethod methods;
 
     private volatile @Nullable String answer;
+    private volatile boolean hasWrittenAfterRollback;
     private int responseStatus = SERVER_ERROR; // confined to the thread of the call
 
     /** To be created on the thread of the call. */
@@ -193,6 +194,14 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
                                 .isEmpty());
     }
 
+    /** A step or writing call that follows a rollback shows that the handler has continued its work, as a later statement does. */
+    private void branchPrepared() {
+        if (ThreadTransaction.current().filter(thread -> thread.transaction().equals(this)).isPresent()
+                && ConnectionWork.current().isUndone()) {
+            hasWrittenAfterRollback = true;
+        }
+    }
+
     private String finish() {
         return Waits.join(branch.finish());
     }
@@ -236,7 +245,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     public Outcome commit() {
         delegate.writes().workEnded();
         if (delegate.rollbackCause().isEmpty()) {
-            if (responseStatus < REDIRECTION && isUndone()) {
+            if (responseStatus < REDIRECTION && !hasWrittenAfterRollback && isUndone()) {
                 delegate.writes().undone(ConnectionWork.current().isStatementUndone());
             }
             if (ConnectionWork.current().runsLocalTransactions()) {
@@ -328,6 +337,7 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public void prepared(BranchId of) {
         delegate.prepared(of);
+        branchPrepared();
     }
 
     @Override
@@ -338,6 +348,9 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
     @Override
     public void answered(BranchId called, List<VotedBranch> votes) {
         delegate.answered(called, votes);
+        if (!VotedBranch.areReadOnly(votes)) {
+            branchPrepared();
+        }
     }
 
     @Override
