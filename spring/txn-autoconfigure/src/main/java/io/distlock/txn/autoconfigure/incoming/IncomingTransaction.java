@@ -196,7 +196,9 @@ final class IncomingTransaction implements AdoptingTransaction, IncomingCall {
 
     /** A step or writing call that follows a rollback shows that the handler has continued its work, as a later statement does. */
     private void branchPrepared() {
-        if (ThreadTransaction.current().filter(thread -> thread.transaction().equals(this)).isPresent()
+        if (ThreadTransaction.current()
+                        .filter(thread -> thread.transaction().equals(this))
+                        .isPresent()
                 && ConnectionWork.current().isUndone()) {
             hasWrittenAfterRollback = true;
         }

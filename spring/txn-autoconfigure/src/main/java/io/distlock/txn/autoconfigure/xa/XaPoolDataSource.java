@@ -1,13 +1,12 @@
 package io.distlock.txn.autoconfigure.xa;
 
-import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
-import java.util.Objects;
 import com.zaxxer.hikari.HikariDataSource;
 import io.distlock.txn.autoconfigure.StartupRecovery;
 import io.distlock.txn.autoconfigure.database.FirstCallLimit;
 import io.distlock.txn.autoconfigure.database.LocalXaBranches;
 import io.distlock.txn.autoconfigure.database.SiblingGuard;
 import io.distlock.txn.autoconfigure.database.XaResources;
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
 import io.distlock.txn.xa.EnlistingDataSource;
 import io.distlock.txn.xa.RenewableSource;
@@ -17,6 +16,7 @@ import io.distlock.txn.xa.XaTransactionManager;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

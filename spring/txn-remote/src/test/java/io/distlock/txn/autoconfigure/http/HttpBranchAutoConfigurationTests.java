@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
@@ -39,6 +40,7 @@ import org.springframework.mock.web.MockServletContext;
 class HttpBranchAutoConfigurationTests {
 
     private static final AutoConfigurations CONFIGURATIONS = AutoConfigurations.of(
+            ReactorAutoConfiguration.class,
             DistributedTransactionAutoConfiguration.class,
             DistributedTransactionAdviceAutoConfiguration.class,
             HttpBranchAutoConfiguration.class,
@@ -266,7 +268,7 @@ class HttpBranchAutoConfigurationTests {
     private static String header(ApplicationContext context, String address) {
         Transaction transaction = context.getBean(TransactionCoordinator.class).begin(TransactionOptions.of("order"));
         BranchCall call = context.getBean(BranchCaller.class)
-                .open(new OutgoingRequest("POST", URI.create(address), Optional.empty()), Optional.of(transaction))
+                .open(new OutgoingRequest("POST", URI.create(address), Optional.empty()), Optional.of(CallOrigin.of(transaction)))
                 .orElseThrow();
         call.responded(404, List.of(), List.of());
         return call.context();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.test.context.runner.AbstractApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
@@ -45,6 +46,7 @@ class LogServerCheckTests {
     void reportsOnlyIfOtherServicesCannotQueryTheLog(String server, String setting, boolean reported) {
         runner(server)
                 .withConfiguration(AutoConfigurations.of(
+                        ReactorAutoConfiguration.class,
                         DistributedTransactionAutoConfiguration.class,
                         DistributedTransactionAdviceAutoConfiguration.class,
                         DistributedTransactionJdbcAutoConfiguration.class,

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.mock.env.MockEnvironment;
@@ -33,6 +34,7 @@ class QuietStartupTests {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
+                    ReactorAutoConfiguration.class,
                     DistributedTransactionAutoConfiguration.class,
                     DistributedTransactionAdviceAutoConfiguration.class,
                     HttpBranchAutoConfiguration.class,

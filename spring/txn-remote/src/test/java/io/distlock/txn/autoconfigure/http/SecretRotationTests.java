@@ -144,7 +144,7 @@ class SecretRotationTests {
         return order.getBean(BranchCaller.class)
                 .open(
                         new OutgoingRequest("POST", URI.create("http://stock"), Optional.empty()),
-                        Optional.of(transaction))
+                        Optional.of(CallOrigin.of(transaction)))
                 .orElseThrow();
     }
 

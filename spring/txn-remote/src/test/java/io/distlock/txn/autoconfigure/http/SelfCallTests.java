@@ -66,7 +66,7 @@ class SelfCallTests {
             BranchCall call = context.getBean(BranchCaller.class)
                     .open(
                             new OutgoingRequest("POST", URI.create("http://shop/work"), Optional.empty()),
-                            Optional.of(transaction))
+                            Optional.of(CallOrigin.of(transaction)))
                     .orElseThrow();
 
             Done done = CompletableFuture.supplyAsync(() -> {

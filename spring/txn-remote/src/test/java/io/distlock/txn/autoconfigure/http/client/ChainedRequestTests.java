@@ -14,8 +14,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Hooks;
@@ -34,8 +32,7 @@ class ChainedRequestTests {
     @AutoClose
     private final Warnings warnings = new Warnings();
 
-    private final ApplicationContextRunner runner =
-            calling(stock);
+    private final ApplicationContextRunner runner = calling(stock);
 
     /** The hook belongs to the JVM, so another test may have activated it. */
     @BeforeEach

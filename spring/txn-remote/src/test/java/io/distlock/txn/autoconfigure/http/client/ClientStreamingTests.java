@@ -44,7 +44,7 @@ class ClientStreamingTests {
     @ParameterizedTest
     @EnumSource
     void onlyBranchesAreBuffered(Setup setup) {
-        runner.run(context -> {
+        runner.withPropertyValues("distlock.txn.independent-services=storage", "distlock.txn.http.targets.storage.url=" + storage.url()).run(context -> {
             Consumer<String> upload = setup.uploader(context);
 
             upload.accept(stock.url() + "/outside");
