@@ -5,10 +5,9 @@
 #   export ...                                            of what follows, as the sample needs it
 #   ./mvnw -q -Pdemo -pl samples/tour -am spring-boot:run
 #
-# redis: tour, quickstart, jobs, optimistic, reservation
+# redis: tour, quickstart, jobs, reservation
 #
 #   export SPRING_DATA_REDIS_HOST=localhost
-#   export SPRING_DATA_REDIS_PORT=6381                    for tour: register-a has the append-only file that its participants need
 #
 # zookeeper: tour; also moves the locks of quickstart and jobs there
 #
@@ -48,18 +47,17 @@ x-postgres: &postgres
 
 x-register: &register
   image: redis:8
-  # an acceptor must not forget what it has answered, so each write is on the disk first
+  # an acceptor, or a participant of the tour, must not forget what it has answered, so each write is on the disk first
   command: redis-server --appendonly yes --appendfsync always --no-appendfsync-on-rewrite no
-  healthcheck: &redis-health
+  healthcheck:
     test: redis-cli ping
     interval: 2s
     retries: 30
 
 services:
   redis:
-    image: redis:8
+    <<: *register
     ports: ["127.0.0.1:6379:6379"]
-    healthcheck: *redis-health
 
   zookeeper:
     image: zookeeper:3.9

@@ -18,7 +18,6 @@
     <module>quickstart</module>
     <module>jobs</module>
     <module>consensus</module>
-    <module>optimistic</module>
     <module>two-databases</module>
     <module>reservation</module>
     <module>transfer</module>

@@ -4,7 +4,7 @@ spring:
   data:
     redis:
       # Redis is at localhost:6379 unless you set host and port. It holds prepared branches, which must survive a crash,
-      # so run it with "appendonly yes", "appendfsync always" and "maxmemory-policy noeviction".
+      # so the application starts only with "appendonly yes", "appendfsync always" and "maxmemory-policy noeviction".
       # Without this timeout, Spring Boot's own indicator blocks /actuator/health for 60 s while Redis is down.
       timeout: 2s
   mvc:

@@ -1,5 +1,9 @@
 package io.distlock.samples.tour;
 
+import java.util.Map;
+import java.util.Properties;
+import java.util.UUID;
+import org.springframework.data.redis.connection.RedisConnection;
 import static java.util.Objects.requireNonNull;
 
 import io.distlock.txn.BranchId;
@@ -22,9 +26,21 @@ import org.springframework.util.Assert;
  * Balances in Redis, from which distributed transactions withdraw. Prepare holds the amount or vetoes, commit takes it, and rollback frees it.
  *
  * <p>Calls can be repeated, late or concurrent, and can reach any instance. All state is therefore in Redis, and each step is one atomic
- * script that first checks the branch's status. Redis must sync every write to its append-only file. Thread-safe.
+ * script that first checks the branch's status. The Redis client sends a command again after a broken connection, so each withdrawal
+ * and deposit has an ID. Thread-safe.
  */
 public class Ledger implements TransactionParticipant {
+
+    private static final RedisScript<Long> DEPOSIT = RedisScript.of(
+            """
+            local isFirst = redis.call('SET', KEYS[1], 1, 'NX', 'EX', 86400)
+            return redis.call('HINCRBY', KEYS[2], ARGV[1], isFirst and ARGV[2] or 0)
+            """,
+            Long.class);
+
+    /** Without these settings, Redis can forget a prepared branch. */
+    private static final Map<String, String> DURABILITY = Map.of(
+            "appendonly", "yes", "appendfsync", "always", "no-appendfsync-on-rewrite", "no", "maxmemory-policy", "noeviction");
 
     /** How long a branch that is not prepared is remembered, so that late calls have no effect. A prepared branch never expires. */
     private static final Duration RETENTION = Duration.ofDays(30);
@@ -32,9 +48,9 @@ public class Ledger implements TransactionParticipant {
     private static final RedisScript<String> WITHDRAW = script(
             """
             if redis.call('EXISTS', branch) == 0 then
-              redis.call('HSET', branch, 'entry', ARGV[3], 'amount', ARGV[4])
+              redis.call('HSET', branch, 'entry', ARGV[3], 'amount', ARGV[4], 'call', ARGV[5])
               redis.call('EXPIRE', branch, retention)
-            elseif entry and (entry ~= ARGV[3] or amount ~= ARGV[4]) then
+            elseif entry and redis.call('HGET', branch, 'call') ~= ARGV[5] then
               return redis.error_reply('ERR Enlist a new branch for each withdrawal')
             end
             """);
@@ -75,6 +91,7 @@ public class Ledger implements TransactionParticipant {
     public Ledger(String name, StringRedisTemplate redis) {
         this.name = name;
         this.redis = redis;
+        requireDurability();
     }
 
     /** Returns the committed balance, which includes amounts that prepared branches hold. */
@@ -85,12 +102,13 @@ public class Ledger implements TransactionParticipant {
 
     /** Adds to a balance at once, outside any transaction, and returns the result. */
     public long deposit(String entry, long amount) {
-        return redis.opsForHash().increment(key("balances"), entry, requirePositive(amount));
+        List<String> keys = List.of(key("deposit:" + UUID.randomUUID()), key("balances"));
+        return redis.execute(DEPOSIT, keys, entry, Long.toString(requirePositive(amount)));
     }
 
     /** Records the one withdrawal of a branch. The balance is checked when the branch prepares. */
     public void withdraw(BranchId branch, String entry, long amount) {
-        run(WITHDRAW, branch, entry, requirePositive(amount));
+        run(WITHDRAW, branch, entry, requirePositive(amount), UUID.randomUUID());
     }
 
     @Override
@@ -128,6 +146,16 @@ public class Ledger implements TransactionParticipant {
         return redis.opsForZSet().rangeByScoreWithScores(key("prepared"), 0, Double.MAX_VALUE, 0, limit).stream()
                 .map(prepared -> inDoubtBranch(prepared, now))
                 .toList();
+    }
+
+    private void requireDurability() {
+        DURABILITY.forEach((setting, required) -> {
+            Properties config = redis.execute(
+                    (RedisConnection server) -> server.serverCommands().getConfig(setting));
+            Assert.state(
+                    required.equals(requireNonNull(config).getProperty(setting)),
+                    "Run Redis with '%s %s', or a crash can split transactions".formatted(setting, required));
+        });
     }
 
     private void complete(BranchId branch, BranchStatus decided) {

@@ -21,7 +21,7 @@ public class OrderService {
     }
 
     /** Commits when the method returns. After a veto, the caller gets Spring's {@code UnexpectedRollbackException}. */
-    @DistributedTransaction("order")
+    @DistributedTransaction(name = "order", businessKey = "#order.customer")
     public void place(Order order) {
         withdraw(order);
     }

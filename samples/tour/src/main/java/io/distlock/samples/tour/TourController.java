@@ -1,5 +1,6 @@
 package io.distlock.samples.tour;
 
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -51,8 +52,24 @@ class TourController {
 
     @PostMapping("/orders")
     Remaining place(@RequestBody Order order) {
-        orders.place(order);
+        try {
+            orders.place(order);
+        } catch (UnexpectedRollbackException rolledBack) {
+            requireBalance(stock, order.item(), order.quantity());
+            requireBalance(accounts, order.customer(), order.total());
+            throw rolledBack;
+        }
         return new Remaining(stock.balance(order.item()), accounts.balance(order.customer()));
+    }
+
+    /** Explains a veto that a retry would meet again. */
+    private static void requireBalance(Ledger ledger, String entry, long amount) {
+        long balance = ledger.balance(entry);
+        if (balance < amount) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNPROCESSABLE_CONTENT,
+                    "The order needs %d of '%s' in %s, which has %d".formatted(amount, entry, ledger.name(), balance));
+        }
     }
 
     private static int requirePositive(int value) {

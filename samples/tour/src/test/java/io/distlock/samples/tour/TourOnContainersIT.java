@@ -18,7 +18,9 @@ class TourOnContainersIT extends AbstractTourIT {
         @Bean
         @ServiceConnection("redis")
         GenericContainer<?> redis() {
-            return new GenericContainer<>("redis:8").withExposedPorts(6379);
+            return new GenericContainer<>("redis:8")
+                    .withCommand("redis-server --appendonly yes --appendfsync always")
+                    .withExposedPorts(6379);
         }
 
         @Bean

@@ -70,6 +70,7 @@ public final class TourDemo {
                   %1$s/actuator/distlock
                   curl -X POST %1$s/pages/home/views
                   curl %1$s/orders -H 'Content-Type: application/json' -d '{"customer":"alice","item":"book","quantity":1}'
+                  curl %1$s/orders -H 'Content-Type: application/json' -d '{"customer":"alice","item":"book","quantity":99}'
                   curl %1$s/actuator/health
                 """
                         .formatted(url));

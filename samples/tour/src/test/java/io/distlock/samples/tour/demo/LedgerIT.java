@@ -1,5 +1,6 @@
 package io.distlock.samples.tour.demo;
 
+import org.springframework.data.redis.core.script.RedisScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,11 +78,39 @@ class LedgerIT extends TransactionParticipantContract {
     }
 
     @Test
-    void branchAcceptsOnlyRepeatsOfItsWithdrawal() {
+    void secondWithdrawalOfABranchIsRejectedEvenWithTheSameAmount() {
         BranchId branch = withdrawal(6, "chair", 2);
-        ledger.withdraw(branch, "chair", 2);
 
-        assertThatThrownBy(() -> ledger.withdraw(branch, "chair", 3)).hasStackTraceContaining("Enlist a new branch");
+        assertThatThrownBy(() -> ledger.withdraw(branch, "chair", 2)).hasStackTraceContaining("Enlist a new branch");
+    }
+
+    @Test
+    void commandsThatTheClientSendsTwiceTakeEffectOnce() {
+        Ledger repeating = new Ledger("stock", new StringRedisTemplate(connections) {
+            @Override
+            public <T> T execute(RedisScript<T> script, List<String> keys, Object... arguments) {
+                var unused = super.execute(script, keys, arguments);
+                return super.execute(script, keys, arguments);
+            }
+        });
+        BranchId branch = new BranchId(new TransactionId("00000000000000c0", "00000000000000d0", 7), "1", "stock");
+
+        assertThat(repeating.deposit("shelf", 100)).isEqualTo(100);
+        repeating.withdraw(branch, "shelf", 15);
+        repeating.prepare(branch);
+        repeating.commit(branch);
+
+        assertThat(ledger.balance("shelf")).isEqualTo(85);
+    }
+
+    @Test
+    void redisThatCanForgetIsRejected() {
+        server.command("CONFIG", "SET", "appendfsync", "everysec");
+        try {
+            assertThatThrownBy(() -> new Ledger("stock", redis)).hasMessageContaining("appendfsync always");
+        } finally {
+            server.command("CONFIG", "SET", "appendfsync", "always");
+        }
     }
 
     @Test

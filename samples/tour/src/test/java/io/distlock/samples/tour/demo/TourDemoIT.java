@@ -1,5 +1,6 @@
 package io.distlock.samples.tour.demo;
 
+import io.distlock.devservers.RedisOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +36,7 @@ class TourDemoIT {
                     .contains(url + "/actuator/distlock");
             assertThat(actuator.count("distlock.lost")).isZero();
             assertThat(order(url, 1)).isEqualTo(200);
-            assertThat(order(url, 2)).isEqualTo(409);
+            assertThat(order(url, 2)).isEqualTo(422);
             assertThat(order(url, 0)).isEqualTo(400);
             await().atMost(TestTimeout.LIMIT).untilAsserted(() -> {
                 assertThat(actuator.get("/locks").path("locks").toString()).contains("report");
@@ -47,7 +48,7 @@ class TourDemoIT {
 
     @Test
     void usesTheServersOfTheUserRepeatedlyAndNeverStopsThem(CapturedOutput console) throws Exception {
-        try (RedisNode redis = RedisNode.start();
+        try (RedisNode redis = RedisNode.start(RedisOptions.defaults().withAppendOnly());
                 ZooKeeperNode zooKeeper = ZooKeeperNode.start()) {
             String[] servers = {
                 "--spring.data.redis.host=" + redis.host(),

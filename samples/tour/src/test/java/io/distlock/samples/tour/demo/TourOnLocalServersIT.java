@@ -1,5 +1,8 @@
 package io.distlock.samples.tour.demo;
 
+import io.distlock.devservers.RedisOptions;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
 import io.distlock.devservers.demo.DemoRedis;
 import io.distlock.samples.tour.AbstractTourIT;
 import org.junit.jupiter.api.Tag;
@@ -9,5 +12,14 @@ import org.springframework.test.context.ContextConfiguration;
 /** Runs the application's test without Docker. The servers stop with the context. */
 @Tag("smoke")
 @DirtiesContext
-@ContextConfiguration(initializers = {DemoRedis.class, DemoZooKeeper.class})
-class TourOnLocalServersIT extends AbstractTourIT {}
+@ContextConfiguration(initializers = {TourOnLocalServersIT.DurableRedis.class, DemoZooKeeper.class})
+class TourOnLocalServersIT extends AbstractTourIT {
+
+    static class DurableRedis implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+        @Override
+        public void initialize(ConfigurableApplicationContext context) {
+            new DemoRedis(RedisOptions.defaults().withAppendOnly()).initialize(context);
+        }
+    }
+}
