@@ -1,6 +1,6 @@
 // The buttons and the confirmation dialog of actions that change something.
 
-import {changes, settings} from './api.js';
+import {changes, Refusal, settings} from './api.js';
 import {element, write} from './elements.js';
 import {detail, poll} from './page.js';
 
@@ -36,7 +36,8 @@ export function askForReason({title, consequences, button, act, told}) {
                 write(cancel, 'Close');
                 cancel.focus();
             } catch (refusal) {
-                write(result, refusal.message);
+                write(result, refusal instanceof Refusal && refusal.status < 500 ? refusal.message
+                    : `The outcome is unknown. ${refusal instanceof Refusal ? refusal.message : 'The application did not respond.'} Check before you try again.`);
                 confirm.disabled = false;
             }
             poll.now();

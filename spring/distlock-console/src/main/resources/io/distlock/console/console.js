@@ -61,7 +61,7 @@ async function start() {
     detail.dialog.addEventListener('close', () => {
         detail.shown = undefined;
         if (location.hash.includes('/')) {
-            location.hash = location.hash.slice(1).split('/')[0];
+            location.replace(location.hash.split('/')[0]); // Back must not open the dialog again
         }
     });
     addEventListener('hashchange', () => poll.now());

@@ -78,6 +78,16 @@ export function renew(old, fresh) {
     [...old.childNodes].forEach((child, index) => renew(child, parts[index]));
 }
 
+/** Replaces the children of an element. Those that are alike stay, so that a button keeps its focus across refreshes. */
+export function showParts(parent, parts) {
+    const fresh = parts.filter(part => part);
+    if (fresh.length === parent.children.length) {
+        [...parent.children].forEach((child, index) => renew(child, fresh[index]));
+    } else {
+        parent.replaceChildren(...fresh);
+    }
+}
+
 export function notice(text, kind = '') {
     return element('p', {class: `notice ${kind}`}, text);
 }

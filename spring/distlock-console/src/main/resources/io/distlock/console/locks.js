@@ -1,8 +1,8 @@
 // The view of locks, with the details and the forced release of one lock.
 
 import {ask, changeWith, clock, Refusal, refusalText, settings} from './api.js';
-import {count, seconds, secondsSince, spoken, timeOfDay, unescaped, visible} from './text.js';
-import {element, emptyState, facts, moreButton, notice, ROWS, showItems, write} from './elements.js';
+import {count, rounded, seconds, secondsSince, spoken, timeOfDay, unescaped, visible} from './text.js';
+import {element, emptyState, facts, moreButton, notice, ROWS, showItems, showParts, write} from './elements.js';
 import {poll, searchField} from './page.js';
 import {actionPart, askForReason} from './actions.js';
 
@@ -27,10 +27,19 @@ export const locks = {
         const listed = new Map(); // by lock, because a listing can repeat one
         const notes = [];
         let isMore = false;
+        let isStoreDown = false;
+        for (const store of scope === 'local' ? here.stores ?? [] : []) {
+            // Reads a lock that nobody holds, because only a request to the store shows whether it is available.
+            if (await ask(lockAddress('distlock-console'), {store}).then(() => false, refusal => refusal.status === 503)) {
+                isStoreDown = true;
+                notes.push(`Store \u201c${visible(store)}\u201d is unavailable. Locks cannot be acquired, and those below are lost when their leases expire.`);
+            }
+        }
         for (const store of scope === 'local' ? [] : here.stores ?? ['']) {
             try {
                 isMore = await this.loadStore({store, filter}, listed, isSuperseded) || isMore;
             } catch (refusal) {
+                isStoreDown ||= refusal.status === 503;
                 const problem = refusal.status === 400 ? 'cannot list the locks of all processes.'
                     : refusal.status === 503 ? 'is unavailable.' : `could not be queried: ${refusal.message}`;
                 notes.push(`${store ? `Store \u201c${visible(store)}\u201d` : 'The store'} ${problem} Locks of other processes may be missing.`);
@@ -39,9 +48,6 @@ export const locks = {
         if (scope !== 'local' && here.stores?.length === 0) {
             notes.push('This process has not used a lock store yet, so no store was queried.');
         }
-        for (const lock of local.filter(lock => listed.has(keyOfLock(lock)))) {
-            listed.get(keyOfLock(lock)).callsHere = lock.waiters;
-        }
         const unlisted = local.filter(lock => !listed.has(keyOfLock(lock)) && (scope === 'local' || lock.state !== 'free' || lock.waiters));
         const all = [...listed.values(), ...await this.withHolders(unlisted)];
         if (isSuperseded()) {
@@ -49,7 +55,7 @@ export const locks = {
         }
         this.judgeLeases(all);
         all.sort((one, other) => waitersOf(other) - waitersOf(one) || ((one.since ?? '') < (other.since ?? '') ? -1 : 1));
-        this.data = {all, scope, filter, notes, isMore, isPartial: isMore || notes.length > 0,
+        this.data = {all, scope, filter, notes, isMore, isPartial: isMore || scope !== 'local' && notes.length > 0, problem: isStoreDown && 'Store unavailable',
             process: here.process, hasSeveralStores: here.stores?.length > 1};
     },
 
@@ -73,7 +79,7 @@ export const locks = {
         const before = this.leases;
         this.leases = new Map();
         for (const lock of all.filter(lock => lock.leaseEnds !== undefined)) {
-            const grant = `${keyOfLock(lock)} ${lock.token} ${lock.holder}`;
+            const grant = `${keyOfLock(lock)} ${lock.lastToken ?? lock.token} ${holderParts(lock).process}`;
             const left = seconds(lock.leaseLeft);
             const seen = before.get(grant);
             // an earlier expiry means a new, shorter lease, for example after the reader with the longest one has left
@@ -134,24 +140,22 @@ export const locks = {
     show() {
         const {all, notes, isMore, process, hasSeveralStores} = this.data;
         this.showHeadline();
-        this.notes.replaceChildren(...notes.map(text => notice(text, 'warning')));
-        if (isMore) {
-            this.notes.append(notice(['Only part of the store was searched. Locks of other processes may be missing. ',
+        showParts(this.notes, [...notes.map(text => notice(text, 'warning')),
+            isMore && notice(['Only part of the store was searched. Locks of other processes may be missing. ',
                 element('button', {type: 'button', onclick: () => {
                     this.pages *= 2;
                     poll.now();
-                }}, 'Search further')], 'warning'));
-        }
+                }}, 'Search further')], 'warning')]);
         const shown = all.slice(0, this.rows);
         showItems(this.body, shown, keyOfLock, () => lockRow(process, hasSeveralStores));
         this.table.hidden = shown.length === 0;
-        this.rest.replaceChildren(...[
+        showParts(this.rest, [
             all.length ? null : this.emptyState(),
             moreButton(shown.length, all.length, () => {
                 this.rows += ROWS;
                 this.show();
             })
-        ].filter(part => part));
+        ]);
     },
 
     emptyState() {
@@ -173,7 +177,7 @@ export const locks = {
         const contended = all.filter(lock => waitersOf(lock) > 0).length;
         if (!contended) {
             const total = count(all.length, filter ? 'matching lock' : 'lock');
-            write(this.headline, !first ? 'Locks' : isPartial ? `At least ${total}` : `${total}, no waiters`);
+            write(this.headline, !first ? 'Locks' : isPartial ? `At least ${total}` : `${total}, no ${all.every(areWaitersKnown) ? '' : 'known '}waiters`);
             write(this.subline, '');
             return;
         }
@@ -182,7 +186,7 @@ export const locks = {
             : first.isRunningDown ? `${holderParts(first).process} is not renewing its lease. The process may be paused or stopped, or the lock is kept for its minimum hold time. It becomes available when the lease expires.`
                 : `Held by ${holderParts(first).process} for ${spoken(secondsSince(first.since))}.`;
         write(this.subline, `${holder} ${contended > 1 ? `${count(contended - 1, 'other listed lock has', 'other listed locks have')} waiters.`
-            : isPartial || filter ? '' : 'No other lock has waiters.'}`);
+            : isPartial || filter || !all.slice(1).every(areWaitersKnown) ? '' : 'No other lock has waiters.'}`);
     },
 
     tick() {
@@ -211,24 +215,42 @@ function withLeaseEnd(lock) {
     return left === null ? lock : {...lock, leaseEnds: performance.now() / 1000 + left};
 }
 
-/** "orders@host-1:4711 http-nio-8080-exec-1" in its parts. */
+/** Splits "orders@host-1:4711 http-nio-8080-exec-1". Another process may have handed the lock to another thread since. */
 function holderParts(lock) {
     const [process, ...thread] = visible(lock.holder ?? '').split(' ');
-    return {process, thread: thread.join(' ')};
+    return {process, thread: lock.heldHere ? thread.join(' ') : ''};
 }
 
 function holderUnlessKnown(lock) {
     return lock.isFree ? 'Not held' : 'Holder unknown';
 }
 
-/** A store knows which processes wait, a process which of its calls: those that wait for another call of it are not known to the store. */
+/** A store knows which processes wait, and a process which of its calls wait. Each waiting process has at least one call. */
 function waitersOf(lock) {
-    return lock.waiters || lock.callsHere || 0;
+    return Math.max(lock.waiters ?? 0, lock.localWaiters ?? 0);
+}
+
+/** Calls that wait for another call of their own process are known only there. */
+function areWaitersKnown(lock) {
+    return Boolean(lock.heldHere);
+}
+
+function areProcessesCounted(lock) {
+    return lock.isOfStore && lock.waiters >= (lock.localWaiters ?? 0);
 }
 
 function waiting(lock) {
-    return lock.isOfStore && lock.waiters ? count(lock.waiters, 'process waiting', 'processes waiting')
+    return areProcessesCounted(lock) ? count(lock.waiters, 'process waiting', 'processes waiting')
         : count(waitersOf(lock), 'call waiting', 'calls waiting');
+}
+
+function waitersText(lock) {
+    return waitersOf(lock) ? waiting(lock).replace(/ waiting$/, '') : areWaitersKnown(lock) ? 'none' : 'none known';
+}
+
+function localWaitersText(lock) {
+    return !lock.longestWait ? ''
+        : `${areProcessesCounted(lock) ? `${count(lock.localWaiters, 'call')} ` : ''}in this process, for up to ${spoken(seconds(lock.longestWait))}`;
 }
 
 /** Reads one lock by its listed path. The key is sent as a parameter: Spring Security's firewall rejects most escapes in a path. */
@@ -277,8 +299,8 @@ function lockRow(process, hasSeveralStores) {
             holder.show(lock, holderUnlessKnown(lock));
             const waits = waitersOf(lock) > 0;
             waiters.className = waits ? 'pill warning' : 'nothing';
-            write(waiters, waits ? waiting(lock).replace(/ waiting$/, '') : 'none');
-            write(callsHere, !lock.callsHere ? '' : lock.waiters ? `${count(lock.callsHere, 'call')} in this process` : 'in this process');
+            write(waiters, waitersText(lock));
+            write(callsHere, localWaitersText(lock));
             write(token, lock.token === undefined ? '' : String(lock.token));
             this.tick();
         },
@@ -339,18 +361,16 @@ locks.detail = async rest => {
         const name = visible(unescaped(unescaped(path)));
         return {title: name, parts: [notice(refusal.status === 404 ? 'This lock is not held.' : refusal.message), line]};
     }
-    const listed = locks.data.all.find(known => keyOfLock(known) === `${store}/${path}`);
     lock.isOfStore = true;
-    lock.callsHere = listed?.isOfStore ? listed.callsHere : listed?.waiters;
     const holder = holderParts(lock);
     return {title: lockTitle(lock), parts: [
         facts([
             ['Held by', holder.process],
             ['Thread', holder.thread],
-            ['Since', `${timeOfDay(lock.since)}, for ${spoken(secondsSince(lock.since))}`],
+            [lock.heldHere ? 'Since' : 'In that process since', `${timeOfDay(lock.since)}, for ${spoken(secondsSince(lock.since))}`],
             ['Lease', `${spoken(seconds(lock.leaseLeft))} left`],
             ['Mode', lock.mode === 'read' ? `shared by ${count(lock.holders, 'reader')}` : 'exclusive'],
-            ['Waiting', waitersOf(lock) ? waiting(lock).replace(/ waiting$/, '') : 'none'],
+            ['Waiting', [waitersText(lock), localWaitersText(lock)].filter(text => text).join('; ')],
             ['Token', String(lock.token)],
             ['Store', visible(lock.store)]
         ]),
@@ -381,7 +401,7 @@ function timeLine(grants, process) {
     return element('section', {class: 'past'}, element('h3', {}, 'Recent grants'),
         element('div', {class: 'line-of-time', 'aria-hidden': 'true'}, bars),
         element('div', {class: 'ends', 'aria-hidden': 'true'}, element('span', {}, timeOfDay(grants[0].since)), element('span', {}, 'now')),
-        element('p', {}, `${count(grants.length, 'grant')} in ${spoken(whole / 1000)}, ${spoken(held / grants.length / 1000)} each on average`
+        element('p', {}, `${count(grants.length, 'grant')} in ${spoken(whole / 1000)}, ${rounded(held / grants.length / 1000)} each on average`
             + `${lost ? `, ${lost} lost` : ''}. Held here for ${Math.min(100, Math.round(held / whole * 100))} % of that time.`),
         element('p', {class: 'hint'}, about));
 }
@@ -394,11 +414,13 @@ function releaseByForce(lock) {
             `${holder.process} loses the lock immediately. Once it detects the loss, its transaction cannot commit.`,
             'Work that is not protected by a fencing token can continue, so two processes may run at the same time.',
             lock.waiters ? `${lock.waiters > 1 ? `The next of ${lock.waiters} waiting processes` : 'The waiting process'} acquires the lock.`
-                : lock.callsHere ? 'Calls in this process are waiting for the lock.' : 'The lock has no waiters.',
-            'If the lock has been granted to another holder in the meantime, it is not released.'
+                : lock.localWaiters ? 'Calls in this process are waiting for the lock.'
+                    : areWaitersKnown(lock) ? 'The lock has no waiters.' : 'It is unknown whether other calls of that process are waiting.',
+            lock.heldHere ? 'If the lock has passed to another holder in the meantime, it is not released.'
+                : 'This revokes whichever thread of that process holds the lock, even one that has received it in the meantime.'
         ],
         button: 'Release lock',
-        act: reason => ask(lockAddress(lock.name), {store: lock.store, key: lock.key, token: lock.token, reason}, changeWith('DELETE')),
+        act: reason => ask(lockAddress(lock.name), {store: lock.store, key: lock.key, token: lock.heldHere ? lock.token : lock.lastToken, reason}, changeWith('DELETE')),
         told: answer => ({
             released: 'The lock was released.',
             'not-held': 'The lock was not released: its holder has changed.',

@@ -1,7 +1,7 @@
 // What all views share: routing, polling, the tabs and the detail dialog.
 
 import {Refusal, settings} from './api.js';
-import {element, emptyState, renew, ROWS, showItems, write} from './elements.js';
+import {element, emptyState, notice, renew, ROWS, showItems, write} from './elements.js';
 
 const INTERVAL_MILLIS = 2000; // between two questions; longer where the answers take long
 const LONGEST_INTERVAL_MILLIS = 30000;
@@ -63,7 +63,8 @@ export const poll = {
             if (!hasData) {
                 await detail.show(view, rest);
             }
-            this.tell(this.isPaused ? 'Paused' : 'Live', this.isPaused ? '' : 'good');
+            const problem = view.data.problem;
+            this.tell(problem || (this.isPaused ? 'Paused' : 'Live'), problem ? 'bad' : this.isPaused ? '' : 'good');
         } catch (failure) {
             if (round !== this.round) {
                 return;
@@ -121,7 +122,7 @@ export const poll = {
     },
 
     showFailure(view, failure) {
-        const reason = failure instanceof Refusal ? failure.message : 'The application is not responding.';
+        const reason = reasonOf(failure);
         if (this.isShown) {
             this.tell(`${reason} The data shown may be out of date.`, 'bad');
         } else {
@@ -136,6 +137,11 @@ export const poll = {
         status.className = kind;
     }
 };
+
+function reasonOf(failure) {
+    return failure instanceof Refusal ? failure.message
+        : failure instanceof URIError ? 'The link is malformed.' : 'The application is not responding.';
+}
 
 function showTabs() {
     showItems(document.getElementById('tabs'), available(), view => view.id, view => {
@@ -190,7 +196,7 @@ export const detail = {
         if (!this.dialog.open) {
             this.dialog.showModal();
         }
-        const content = await view.detail(rest);
+        const content = await view.detail(rest).catch(failure => ({title: 'Not available', parts: [notice(reasonOf(failure), 'warning')]}));
         if (this.shown === `${view.id}/${rest}`) {
             this.fill(content);
         }

@@ -57,6 +57,11 @@ export function spoken(time) {
     return `${Math.floor(large)} ${largeName}${Math.floor(small) ? ` ${Math.floor(small)} ${smallName}` : ''}`;
 }
 
+/** As spoken(), but with tenths below 10 s, for an average. */
+export function rounded(time) {
+    return time >= 1 && time < 10 ? `${time.toFixed(1)} s` : spoken(time);
+}
+
 export function dateAndTime(instant) {
     return new Date(instant).toLocaleString();
 }

@@ -2,7 +2,7 @@
 
 import {ask, changes, changeWith, settings} from './api.js';
 import {count, dateAndTime, seconds, secondsSince, spoken, timeOfDay, visible} from './text.js';
-import {element, emptyState, facts, moreButton, notice, ROWS, showItems, write} from './elements.js';
+import {element, emptyState, facts, moreButton, notice, ROWS, showItems, showParts, write} from './elements.js';
 import {current, detail, searchField} from './page.js';
 import {actionPart, askForReason} from './actions.js';
 
@@ -207,7 +207,7 @@ export const transactions = {
         this.notes.replaceChildren(...notes.map(text => notice(text, 'warning')));
         const listed = grouped(all, this.expanded);
         showItems(this.list, listed.slice(0, this.rows), transaction => transaction.id, transactionItem);
-        this.rest.replaceChildren(...[
+        showParts(this.rest, [
             all.length ? null : notes.length ? emptyState('The list is incomplete', 'There may be open transactions that are not listed.')
                 : filter ? element('p', {class: 'hint'}, `No open transaction matches \u201c${visible(filter)}\u201d.`)
                 : emptyState('No open transactions', 'A transaction appears here until all its branches have completed.'),
@@ -215,7 +215,7 @@ export const transactions = {
                 this.rows += ROWS;
                 this.show();
             })
-        ].filter(part => part));
+        ]);
         this.showOutcomes();
     },
 
@@ -223,13 +223,13 @@ export const transactions = {
         const {recent, filter} = this.data;
         const shown = [...new Map(recent.slice(0, this.outcomeRows).map(outcome => [JSON.stringify(outcome), outcome]))];
         showItems(this.outcomes, shown, ([key]) => key, ([, outcome]) => ({element: element('li', {}, outcomeParts(outcome)), update() {}}));
-        this.outcomesRest.replaceChildren(...[
+        showParts(this.outcomesRest, [
             moreButton(Math.min(this.outcomeRows, recent.length), recent.length, () => {
                 this.outcomeRows += ROWS;
                 this.showOutcomes();
             }),
             element('p', {class: 'hint'}, `${recent.length ? '' : filter ? 'None matches. ' : 'None. '}${OUTCOMES_HINT}`)
-        ].filter(part => part));
+        ]);
     },
 
     toggle(cause) {

@@ -161,6 +161,11 @@ class ConsoleIT {
             assertThat(page.getByText("ABORT was recorded")).isVisible();
             awaitInDoubt(prepared, false);
             call("POST", order + "/orders/chair/approval");
+            page.navigate(order + "/actuator/distlock?aborted#transactions");
+            page.getByRole(AriaRole.SEARCHBOX).fill("rolled back");
+            page.waitForResponse(Pattern.compile("filter=rolled"), () -> {});
+            assertThat(page.locator(".outcomes li")).containsText("aborted by operator");
+            assertThat(page.locator(".outcomes li")).not().containsText("No response");
 
             call("POST", order + "/orders/table");
             orders.awaitOutput("table awaits approval");

@@ -1,5 +1,6 @@
 package io.distlock.browser;
 
+import java.util.concurrent.CompletableFuture;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -116,6 +117,111 @@ class SecuredConsoleIT {
             assertThat(page.getByText("The lock was released.")).isVisible();
             await().atMost(TestTimeout.LIMIT).until(() -> !lock.isValid());
         }
+    }
+
+    @Test
+    void releaseThatWasConfirmedUnderANewHolderIsRefused() throws Exception {
+        LockRequest request = LockRequest.of("report", "daily").withWaitTime(TestTimeout.LIMIT);
+        LockHandle first = thisProcess.acquire(request);
+        CompletableFuture<LockHandle> next = thisProcess.acquireAsync(request).toCompletableFuture();
+        open("locks");
+        assertThat(page.locator("tbody tr")).containsText(Pattern.compile("1 call.*in this process, for up to"));
+        openRelease();
+
+        first.close();
+        LockHandle second = next.get();
+        held.add(second);
+        page.locator("#action .danger").click();
+
+        assertThat(page.locator("#action")).containsText("its holder has changed");
+        assertThat(second.isValid()).isTrue();
+    }
+
+    @Test
+    void lockOfAnotherProcessPromisesOnlyWhatIsKnown() {
+        hold(otherProcess, "report", "daily", 300);
+        open("locks");
+        assertThat(page.locator("h1")).hasText("1 lock, no known waiters");
+        assertThat(page.locator("td[data-label='Held by'] .thread")).isEmpty();
+
+        openRelease();
+
+        assertThat(page.locator("#action")).containsText("unknown whether other calls");
+        assertThat(page.locator("#action")).containsText("whichever thread of that process");
+        page.locator("#action .danger").click();
+        assertThat(page.getByText("The lock was released.")).isVisible();
+    }
+
+    @Test
+    void releaseWithoutAResponseHasAnUnknownOutcome() {
+        hold(otherProcess, "report", "daily", 300);
+        open("locks");
+        openRelease();
+
+        page.route(Pattern.compile("/actuator/locks"), Route::abort);
+        page.locator("#action .danger").click();
+
+        assertThat(page.locator("#action")).containsText("The outcome is unknown");
+        assertThat(page.locator("#detail")).containsText("The application is not responding");
+    }
+
+    @Test
+    void lockWithMostWaitingCallsComesFirst() {
+        listingReturns(
+                """
+                {"locks":[{"store":"redis","name":"near","key":"","path":"near","waiters":2},
+                {"store":"redis","name":"far","key":"","path":"far","waiters":1,"localWaiters":20,"longestWait":"PT4S"}]}""");
+
+        open("locks");
+
+        assertThat(page.locator("h1")).hasText("20 calls waiting for far");
+    }
+
+    @Test
+    void viewOfThisProcessReportsAnUnavailableStore() {
+        page.route(
+                Pattern.compile("/actuator/locks/distlock-console"),
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(503)));
+        open("locks");
+
+        page.getByText("This process", new Page.GetByTextOptions().setExact(true)).click();
+
+        assertThat(page.locator("#status")).hasText("Store unavailable");
+        assertThat(page.locator(".notice")).containsText("Locks cannot be acquired");
+    }
+
+    @Test
+    void buttonForMoreRowsKeepsItsFocusAcrossRefreshes() {
+        for (int i = 0; i < 110; i++) {
+            hold(otherProcess, "stock", "sku-" + i, 300);
+        }
+        open("locks");
+        page.locator(".more button").focus();
+
+        page.waitForResponse(STORE_LISTING, () -> {});
+        page.waitForResponse(STORE_LISTING, () -> {});
+        page.keyboard().press("Enter");
+
+        assertThat(page.locator("tbody tr")).hasCount(110);
+    }
+
+    @Test
+    void malformedLinkSaysSoAndStaysClosed() {
+        open("locks");
+        page.evaluate("location.hash = 'locks/%E0/x'");
+        assertThat(page.locator("#detail")).containsText("The link is malformed");
+
+        page.locator("#detail .close").click();
+        page.waitForURL(Pattern.compile("#locks$"));
+        page.goBack();
+
+        assertThat(page.url()).doesNotContain("%E0");
+    }
+
+    private void openRelease() {
+        page.locator("tbody a").click();
+        page.locator("#detail .actions button").click();
+        page.getByLabel("Reason").fill("stuck");
     }
 
     @Test

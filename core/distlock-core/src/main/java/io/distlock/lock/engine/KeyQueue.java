@@ -226,7 +226,8 @@ final class KeyQueue implements Waiter.Place {
                         state(),
                         Optional.ofNullable(holder).map(HeldLock::describe),
                         holder == null ? 0 : 1,
-                        acquirer.waiting())));
+                        acquirer.waiting(),
+acquirer.longestWait())));
     }
 
     /** Whether calls here wait for the lock, or others wait for the grant that is here. */

@@ -14,9 +14,10 @@ import java.util.Optional;
  * @param holder who holds it here, if somebody does; the first of several who read
  * @param holders how many calls of this process hold it
  * @param waiters how many calls of this process wait for it
+ * @param longestWait how long the first of them has waited; zero without one
  */
 public record LocalLock(
-        LockKey key, LockMode mode, LockState state, Optional<Holder> holder, int holders, int waiters) {
+        LockKey key, LockMode mode, LockState state, Optional<Holder> holder, int holders, int waiters, Duration longestWait) {
 
     /**
      * A holder in this process.

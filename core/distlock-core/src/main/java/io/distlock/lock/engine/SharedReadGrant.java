@@ -57,7 +57,7 @@ final class SharedReadGrant {
         LockRequest request = opener.request();
         this.contender =
                 opener.triesOnce() ? opener.forGrant(request) : opener.forGrant(request.withWaitTime(PATIENCE));
-        waiting.add(opener);
+        waiting.add(opener.queuedAt(services.now()));
     }
 
     KeyQueue queue() {
@@ -95,7 +95,7 @@ final class SharedReadGrant {
             if (opener.triesOnce() || waiter.triesOnce()) {
                 return false;
             }
-            waiting.add(waiter);
+            waiting.add(waiter.queuedAt(services.now()));
             return true;
         }
         boolean lasts = held.isValid()
@@ -145,7 +145,8 @@ final class SharedReadGrant {
                 first.isPresent() ? LockState.HELD : LockState.ACQUIRING,
                 first,
                 inside.size(),
-                waiting.size()));
+                waiting.size(),
+Waiter.longestWait(waiting, services.now())));
     }
 
     CompletableFuture<ReleaseOutcome> leave(SharedLock handle, boolean keeps) {

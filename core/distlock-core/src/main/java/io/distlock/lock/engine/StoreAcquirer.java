@@ -56,7 +56,7 @@ final class StoreAcquirer {
     }
 
     void add(Waiter waiter) {
-        waiting.add(waiter);
+        waiting.add(waiter.queuedAt(services.now()));
     }
 
     /** Removes a call that is going to get the lock, or to give up; false if it was settled before. */
@@ -76,6 +76,10 @@ final class StoreAcquirer {
 
     int waiting() {
         return waiting.size();
+    }
+
+    Duration longestWait() {
+        return Waiter.longestWait(waiting, services.now());
     }
 
     boolean isActive() {

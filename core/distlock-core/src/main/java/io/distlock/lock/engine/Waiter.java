@@ -1,5 +1,6 @@
 package io.distlock.lock.engine;
 
+import java.util.Collection;
 import io.distlock.lock.DistributedLockException;
 import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockKey;
@@ -56,6 +57,7 @@ final class Waiter {
     private final @Nullable Function<AcquireCommand, CompletionStage<AcquireResult>> batch;
 
     private boolean done;
+    private long queuedNanos;
 
     Waiter(LockRequest request, @Nullable Executor continuations) {
         this.request = request;
@@ -81,6 +83,17 @@ final class Waiter {
         this.oneOfSeveral = call.oneOfSeveral;
         this.continuations = null;
         this.batch = batch;
+    }
+
+    /** Records when the call joined a queue, under that queue's monitor. */
+    Waiter queuedAt(long nanos) {
+        queuedNanos = nanos;
+        return this;
+    }
+
+    static Duration longestWait(Collection<Waiter> queue, long nowNanos) {
+        return Duration.ofNanos(
+                queue.stream().mapToLong(waiter -> nowNanos - waiter.queuedNanos).max().orElse(0));
     }
 
     /** The waiter that takes a grant on behalf of this one and others. */

@@ -1,5 +1,7 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import java.util.stream.Collectors;
+import java.util.Objects;
 import io.distlock.concurrent.Waits;
 import io.distlock.lock.LockKey;
 import io.distlock.lock.LockStoreException;
@@ -88,18 +90,19 @@ final class LockQueries {
     /** What all processes hold. */
     LockReport cluster(String store, Optional<String> cursor, int limit, LockFilter filter) {
         String name = nameOf(store);
+        Function<LockRecord, LockReport.Lock> describe = describing(name, null);
         LockPage page = look(name, listed -> {
             if (!listed.capabilities().contains(LockCapability.LISTING)) {
                 throw invalid("Lock store '%s' cannot list its locks".formatted(name), null);
             }
             LockScan scan =
                     new LockScan((from, size) -> answer(name, call(() -> listed.list(from, size))), System::nanoTime);
-            return scan.find(cursor, limit, taken -> filter.matches(LockReport.Lock.of(name, taken, null)));
+            return scan.find(cursor, limit, taken -> filter.matches(describe.apply(taken)));
         });
         return LockReport.ofCluster(
                 engines.process(),
                 page.locks().stream()
-                        .map(taken -> LockReport.Lock.of(name, taken, null))
+                        .map(describe)
                         .toList(),
                 page.nextCursor().orElse(null),
                 cursor.isEmpty() && page.nextCursor().isPresent() ? localLocks(Optional.of(name), filter) : null,
@@ -126,16 +129,32 @@ final class LockQueries {
             for (LockKey candidate : candidates) {
                 Optional<LockRecord> taken = answer(storeName, asked.inspect(candidate));
                 if (taken.isPresent()) {
-                    return Optional.of(LockReport.Lock.of(storeName, taken.get(), readOnly));
+                    return taken.map(describing(storeName, readOnly));
                 }
             }
             return Optional.empty();
         });
     }
 
-    /** Ends the grant with this token. */
+    /** Ends the grant with this token. The token of a call that has handed the lock to another one in this process no longer matches. */
     ReleaseOutcome forceRelease(LockReport.Lock lock, long token) {
-        return look(lock.store(), asked -> answer(lock.store(), asked.forceRelease(lock.lockKey(), token)));
+        if (lock.heldHere() != null && !Objects.equals(lock.token(), token) && !Objects.equals(lock.lastToken(), token)) {
+            return ReleaseOutcome.NOT_HELD;
+        }
+        long ofGrant = lock.heldHere() != null ? Objects.requireNonNull(lock.lastToken()) : token;
+        return look(lock.store(), asked -> answer(lock.store(), asked.forceRelease(lock.lockKey(), ofGrant)));
+    }
+
+    /** Describes the records of a store, with what this process knows about them now. */
+    private Function<LockRecord, LockReport.Lock> describing(String store, @Nullable String readOnly) {
+        Map<LockKey, LockReport.Lock> local = localLocks(Optional.of(store), new LockFilter(null)).stream()
+                .collect(Collectors.toMap(
+                        LockReport.Lock::lockKey, lock -> lock, (one, other) -> one.heldHere() != null ? one : other));
+        return taken -> {
+            LockReport.Lock stored = LockReport.Lock.of(store, taken, readOnly);
+            LockReport.Lock known = local.get(taken.key());
+            return known == null ? stored : stored.with(known);
+        };
     }
 
     private List<LockReport.Lock> localLocks(Optional<String> store, LockFilter filter) {

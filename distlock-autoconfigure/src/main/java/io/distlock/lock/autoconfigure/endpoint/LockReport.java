@@ -1,5 +1,6 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import io.distlock.lock.LockMode;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.gson.annotations.JsonAdapter;
 import io.distlock.lock.LockKey;
@@ -151,6 +152,10 @@ record LockReport(
      * @param leaseLeft what is left of the lease
      * @param holders calls of this process, or processes, that hold it; more than one only where they read
      * @param waiters calls that wait in this process, or processes that wait in the store
+     * @param localWaiters calls that wait in this process; only of a store, and null without any
+     * @param longestWait how long the first of the calls in this process has waited; null without any
+     * @param heldHere true if a call of this process holds it exclusively, so that thread, since and token describe that call. The record of a
+     *     store describes only the first of the calls to which its process has handed the lock
      * @param readOnly what a release by force needs; null in lists, and where it is allowed
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -171,6 +176,9 @@ record LockReport(
             @Nullable Duration leaseLeft,
             long holders,
             long waiters,
+            @Nullable Integer localWaiters,
+            @Nullable Duration longestWait,
+            @Nullable Boolean heldHere,
             @Nullable String readOnly)
             implements OperationResponseBody {
 
@@ -196,6 +204,9 @@ record LockReport(
                             .orElse(null),
                     lock.holders(),
                     lock.waiters(),
+                    null,
+                    lock.waiters() > 0 ? lock.longestWait().truncatedTo(ChronoUnit.MILLIS) : null,
+                    holder.isPresent() && lock.mode() != LockMode.READ ? true : null,
                     null);
         }
 
@@ -218,6 +229,40 @@ record LockReport(
                     taken.leaseLeft(),
                     taken.holders(),
                     taken.waitingProcesses(),
+                    null,
+                    null,
+                    null,
+                    readOnly);
+        }
+
+        /** Adds what this process knows to the record of a store. Tokens show whether both describe the same grant. */
+        Lock with(Lock local) {
+            boolean isHeldHere = local.heldHere() != null
+                    && local.token() != null
+                    && token != null
+                    && lastToken != null
+                    && local.token() >= token
+                    && local.token() <= lastToken;
+            Lock current = isHeldHere ? local : this;
+            return new Lock(
+                    store,
+                    name,
+                    key,
+                    path,
+                    state,
+                    mode,
+                    current.holder(),
+                    current.host(),
+                    current.thread(),
+                    current.since(),
+                    current.token(),
+                    lastToken,
+                    leaseLeft,
+                    holders,
+                    waiters,
+                    local.waiters() > 0 ? (int) local.waiters() : null,
+                    local.longestWait(),
+                    current.heldHere(),
                     readOnly);
         }
 

@@ -1,5 +1,8 @@
 package io.distlock.lock.autoconfigure.endpoint;
 
+import static org.awaitility.Awaitility.await;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distlock.devservers.TestTimeout;
@@ -85,6 +88,34 @@ class LocksEndpointTests {
             assertThat(get("")).contains("\"mode\":\"read\"", "\"holders\":2");
             assertThat(get("/price/sku-1")).contains("\"mode\":\"read\"", "\"holders\":1");
         }
+    }
+
+    @Test
+    void lockThatWasHandedOnShowsItsCurrentHolder() throws Exception {
+        LockRequest request = LockRequest.of("report", "daily").withWaitTime(Duration.ofMinutes(2));
+        LockHandle first = locks.acquire(request);
+        CompletableFuture<LockHandle> next = locks.acquireAsync(request).toCompletableFuture();
+        await().until(() -> get("/report/daily").contains("\"localWaiters\":1"));
+        assertThat(get("/report/daily")).contains("\"longestWait\"");
+        first.close();
+
+        try (LockHandle second = next.get()) {
+            assertThat(get("/report/daily")).contains("\"heldHere\":true", "\"token\":" + second.fencingToken());
+            assertThat(get("?scope=cluster&filter=report")).contains("\"token\":" + second.fencingToken());
+            assertThat(releaseReport(first.fencingToken())).contains("not-held");
+            assertThat(second.isValid()).isTrue();
+
+            assertThat(releaseReport(second.fencingToken())).contains("released");
+            await().until(() -> !second.isValid());
+        }
+    }
+
+    private static String releaseReport(long token) {
+        String port = application.getEnvironment().getRequiredProperty("local.server.port");
+        return String.valueOf(http.delete()
+                .uri("http://localhost:" + port + "/actuator/locks/report/daily?reason=stuck&token=" + token)
+                .retrieve()
+                .body(String.class));
     }
 
     @Test

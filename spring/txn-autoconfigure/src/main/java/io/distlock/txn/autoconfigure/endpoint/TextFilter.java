@@ -1,5 +1,6 @@
 package io.distlock.txn.autoconfigure.endpoint;
 
+import java.util.Map;
 import io.distlock.diagnostics.Printable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,14 @@ final class TextFilter {
 
     /** That of a business key, so that a longer key is shortened in the same way. */
     private static final int LENGTH_MAX = 200;
+
+    /** The console's labels of outcomes, which people search for. */
+    private static final Map<String, String> LABELS = Map.of(
+            "rolled-back", "Rolled back",
+            "not-started", "Not started",
+            "in-doubt", "Outcome unknown",
+            "mixed", "Heuristic outcome",
+            "committed", "Committed after doubt");
 
     private final String text;
 
@@ -31,6 +40,7 @@ final class TextFilter {
                 view.name(),
                 view.businessKey(),
                 view.outcome(),
+                LABELS.get(view.outcome()),
                 view.cause(),
                 view.service(),
                 view.handler(),
