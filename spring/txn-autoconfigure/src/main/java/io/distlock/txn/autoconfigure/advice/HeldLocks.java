@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds the locks that the frames of this thread will release. Reads each class once. Thread-safe. */
-final class HeldLocks extends ClassValue<Map<String, List<Call>>> {
+/** Finds the locks that the frames of this thread will release. Reads each method once. Thread-safe. */
+final class HeldLocks extends ClassValue<Optional<Map<String, List<Call>>>> {
 
     record Held(String frame, Kind kind) {}
 
@@ -32,26 +34,33 @@ final class HeldLocks extends ClassValue<Map<String, List<Call>>> {
     List<Held> now() {
         List<Held> locks = new ArrayList<>(0);
         STACK.forEach(frame -> {
-            Map<String, List<Call>> methods = get(frame.getDeclaringClass());
-            if (!methods.isEmpty()) {
-                locksOf(frame, methods).forEach(kind -> locks.add(new Held(frame.toString(), kind)));
-            }
+            Class<?> type = frame.getDeclaringClass();
+            get(type).ifPresent(methods -> {
+                List<Call> calls = methods.computeIfAbsent(
+                        frame.getMethodName() + frame.getDescriptor(),
+                        method -> LockReader.read(type, method, this::isApplication));
+                locksOf(frame, calls).forEach(kind -> locks.add(new Held(frame.toString(), kind)));
+            });
         });
         return locks;
     }
 
+    /** Returns the calls of the methods that have been read, or nothing for a class that need not be. */
     @Override
-    protected Map<String, List<Call>> computeValue(Class<?> type) {
+    protected Optional<Map<String, List<Call>>> computeValue(Class<?> type) {
         String name = type.getName();
-        if (name.startsWith(REGISTRIES) || application.stream().anyMatch(name::startsWith)) {
-            return LockReader.read(type, true);
-        }
-        return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Map.of() : LockReader.read(type, false);
+        return isApplication(name) || FRAMEWORKS.stream().noneMatch(name::startsWith)
+                ? Optional.of(new ConcurrentHashMap<>())
+                : Optional.empty();
+    }
+
+    private boolean isApplication(String type) {
+        return type.startsWith(REGISTRIES) || application.stream().anyMatch(type::startsWith);
     }
 
     /** An agent moves the offsets, but keeps the lines. A lock then counts if it covers the whole line. */
-    private static List<Kind> locksOf(StackFrame frame, Map<String, List<Call>> methods) {
-        return methods.getOrDefault(frame.getMethodName() + frame.getDescriptor(), List.of()).stream()
+    private static List<Kind> locksOf(StackFrame frame, List<Call> calls) {
+        return calls.stream()
                 .filter(call -> call.line() == frame.getLineNumber())
                 .min(Comparator.comparing((Call call) -> call.offset() != frame.getByteCodeIndex())
                         .thenComparing(call -> call.locks().size()))

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.txn.TransactionCoordinator.Scope;
+import io.distlock.txn.autoconfigure.manager.SpringTransactionCoordinator;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -20,12 +23,14 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingConsumer;
 
 /** Writes under locks that end before the distributed transaction, and their correct neighbors. */
+@SuppressWarnings("LockNotBeforeTry") // the forms under test
 class OtherLockTests {
 
     private static final Object MONITOR = new Object();
@@ -43,6 +48,13 @@ class OtherLockTests {
                 Named.of("wrapper", OtherLockTests::wrapped),
                 Named.of("several", OtherLockTests::releasedTogether),
                 Named.of("helper", OtherLockTests::releasedByHelper),
+                Named.of("without finally", OtherLockTests::withoutFinally),
+                Named.of("loop without finally", OtherLockTests::loopWithoutFinally),
+                Named.of("resource", OtherLockTests::resource),
+                Named.of("lambda as a resource", OtherLockTests::lambdaAsResource),
+                Named.of("anonymous resource", OtherLockTests::anonymousResource),
+                Named.of("helper in another class", OtherLockTests::releasedByOtherClass),
+                Named.of("inherited helpers without finally", OtherLockTests::inheritedHelpers),
                 Named.of("registry", ThrowingConsumer.of(work -> new DefaultLockRegistry()
                         .executeLocked("pen", work::run))));
     }
@@ -72,6 +84,45 @@ class OtherLockTests {
             commit(context, () -> lock.accept(() -> write(context, TransactionDefinition.PROPAGATION_REQUIRES_NEW)));
 
             assertThat(notes(context)).hasSize(3);
+        });
+    }
+
+    static Stream<Named<Consumer<Runnable>>> neighbors() {
+        return Stream.of(
+                Named.of("before and after", OtherLockTests::lockedBeforeAndAfter),
+                Named.of("conditional", work -> conditionallyLocked(true, work)),
+                Named.of("busy", OtherLockTests::whenBusy),
+                Named.of("released early", OtherLockTests::releasedEarly),
+                Named.of("other resource", OtherLockTests::otherResource),
+                Named.of("helper that locks for itself", OtherLockTests::cleanedUpUnderAReadLock),
+                Named.of("handed to the transaction", OtherLockTests::handedToTransaction));
+    }
+
+    @ParameterizedTest
+    @MethodSource("neighbors")
+    void writeThatNoReleaseExposesPasses(Consumer<Runnable> method) {
+        runner.run(context -> {
+            commit(context, () -> new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                    .executeWithoutResult(status -> method.accept(() -> write(context))));
+
+            assertThat(notes(context)).hasSize(1);
+        });
+    }
+
+    @Test
+    void lockWithoutFinallyPassesAroundAManualCommit() {
+        ReentrantLock lock = new ReentrantLock();
+
+        runner.run(context -> {
+            PlatformTransactionManager manager =
+                    context.getBean(SpringTransactionCoordinator.class).manager();
+            lock.lock();
+            TransactionStatus status = manager.getTransaction(null);
+            write(context);
+            manager.commit(status);
+            lock.unlock();
+
+            assertThat(notes(context)).hasSize(1);
         });
     }
 
@@ -181,6 +232,141 @@ class OtherLockTests {
         }
     }
 
+    private static void withoutFinally(Runnable work) {
+        ReentrantLock lock = new ReentrantLock();
+        if (!lock.tryLock()) {
+            return;
+        }
+        if (lock.hasQueuedThreads()) {
+            lock.unlock();
+            return;
+        }
+        work.run();
+        if (lock.isHeldByCurrentThread()) {
+            lock.unlock();
+        }
+    }
+
+    private static void loopWithoutFinally(Runnable work) {
+        Lock lock = new ReentrantLock();
+        lock.lock();
+        for (Runnable each : List.of(work)) {
+            switch (List.of(work).size()) {
+                case 1 -> each.run();
+                default -> throw new IllegalStateException();
+            }
+        }
+        lock.unlock();
+    }
+
+    private static void resource(Runnable work) {
+        try (Guard guard = new Guard()) {
+            work.run();
+        }
+    }
+
+    private static void lambdaAsResource(Runnable work) {
+        try (Scope scope = new Gate().pass()) {
+            work.run();
+        }
+    }
+
+    private static void anonymousResource(Runnable work) {
+        try (Scope scope = new Gate().passAnonymously()) {
+            work.run();
+        }
+    }
+
+    private static void releasedByOtherClass(Runnable work) {
+        Gate gate = new Gate();
+        gate.enter();
+        try {
+            work.run();
+        } finally {
+            gate.leave();
+        }
+    }
+
+    private static void inheritedHelpers(Runnable work) {
+        Guard guard = new Guard();
+        work.run();
+        guard.leave();
+    }
+
+    private static void lockedBeforeAndAfter(Runnable work) {
+        Gate gate = new Gate();
+        gate.enter();
+        gate.leave();
+        work.run();
+        gate.enter();
+        gate.leave();
+    }
+
+    private static void conditionallyLocked(boolean isNeeded, Runnable work) {
+        Gate gate = new Gate();
+        for (int round = 0; round < 1; round++) {
+            if (isNeeded) {
+                gate.enter();
+            }
+            if (isNeeded) {
+                gate.leave();
+            }
+            work.run();
+            if (isNeeded) {
+                gate.enter();
+            }
+            if (isNeeded) {
+                gate.leave();
+            }
+        }
+    }
+
+    private static void whenBusy(Runnable work) {
+        ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+        lock.readLock().lock();
+        for (Runnable each : List.of(work)) {
+            if (!lock.writeLock().tryLock()) {
+                each.run();
+                return;
+            }
+            lock.writeLock().unlock();
+        }
+    }
+
+    private static void releasedEarly(Runnable work) {
+        ReentrantLock lock = new ReentrantLock();
+        lock.lock();
+        lock.unlock();
+        work.run();
+        cleanUp(lock);
+    }
+
+    private static void otherResource(Runnable work) {
+        try (Scope other = () -> {}) {
+            new Guard().close();
+            work.run();
+        }
+    }
+
+    private static void cleanedUpUnderAReadLock(Runnable work) {
+        try {
+            work.run();
+        } finally {
+            Gate.read(new ReentrantReadWriteLock());
+        }
+    }
+
+    private static void handedToTransaction(Runnable work) {
+        Lock lock = new ReentrantLock();
+        lock.lock();
+        work.run();
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            cleanUpAfterTransaction(lock);
+        } else {
+            lock.unlock();
+        }
+    }
+
     private static void cleanUpAfterTransaction(Lock lock) {
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -217,6 +403,52 @@ class OtherLockTests {
 
     private static List<String> notes(ApplicationContext context) {
         return JoinedApplication.notes(context.getBean(DataSource.class));
+    }
+
+    /** No name of its methods mentions a lock. */
+    private static class Gate {
+
+        private final ReentrantLock lock = new ReentrantLock();
+
+        static void read(ReentrantReadWriteLock shared) {
+            shared.readLock().lock();
+            shared.readLock().unlock();
+        }
+
+        final void enter() {
+            lock.lock();
+        }
+
+        final void leave() {
+            cleanUp(lock);
+        }
+
+        final Scope pass() {
+            enter();
+            return this::leave;
+        }
+
+        final Scope passAnonymously() {
+            enter();
+            return new Scope() {
+                @Override
+                public void close() {
+                    leave();
+                }
+            };
+        }
+    }
+
+    private static final class Guard extends Gate implements AutoCloseable {
+
+        Guard() {
+            enter();
+        }
+
+        @Override
+        public void close() {
+            leave();
+        }
     }
 
     @AutoConfigurationPackage
