@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.distlock.devservers.TestTimeout;
 import io.distlock.diagnostics.catalog.TransactionProblem;
+import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockManager;
 import io.distlock.lock.LockRequest;
 import io.distlock.lock.ReleaseTime;
@@ -250,12 +251,9 @@ class CoordinatorFormsIT {
     /** Work follows it as it follows a separate transaction, or is rejected. The manual lists the exceptions. */
     private static void assertBind(Case test, Result bound, Result separate) {
         boolean jtaJoins = test.mode() == Mode.JTA && !test.outer().isManaged();
-        boolean isRejected = ((test.body() == Body.SQL || test.body() == Body.CALLBACK) && !jtaJoins)
-                || (test.body() == Body.BARE_SQL && test.mode() != Mode.JTA)
+        boolean isRejected = (Set.of(Body.SQL, Body.BARE_SQL, Body.CALLBACK).contains(test.body()) && !jtaJoins)
                 || test.body() == Body.LOCK;
-        boolean isLimit = (test.body() == Body.BARE_SQL && !jtaJoins)
-                || (test.body() == Body.CALLBACK && jtaJoins)
-                || test.isTryUnderJta();
+        boolean isLimit = (test.body() == Body.CALLBACK && jtaJoins) || test.isTryUnderJta();
 
         assertThat(bound.problems().contains(MANUAL_BINDING)).isEqualTo(isRejected);
         if (isRejected) {
@@ -337,6 +335,47 @@ class CoordinatorFormsIT {
                 }));
 
         assertThat(Work.CALL.stored(servers, service, "enclosed")).isOne();
+        assertThat(servers.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void handleThatIsReleasedBeforeTheBoundCommitIsRejected(Mode mode) {
+        Service service = services.get(mode);
+        LockManager locks = service.bean(LockManager.class);
+        LockRequest order = LockRequest.of("order", "handle");
+
+        assertThatThrownBy(() -> Form.BIND.run(service, () -> {
+                    try (LockHandle lock = locks.acquire(order)) {
+                        Work.MESSAGE.run(servers, service, "released-" + mode);
+                    }
+                }))
+                .isInstanceOf(TransactionRolledBackException.class);
+
+        assertThat(servers.problems()).contains(MANUAL_BINDING);
+        assertThat(Work.MESSAGE.stored(servers, service, "released-" + mode)).isZero();
+        assertThat(locks.isLocked(order.keys().get(0))).isFalse();
+    }
+
+    @Test
+    void handlesThatExposeNoBoundWorkPass() {
+        Service service = services.get(Mode.JOINED);
+        TransactionCoordinator coordinator = service.bean(TransactionCoordinator.class);
+        LockManager locks = service.bean(LockManager.class);
+        LockRequest outer = LockRequest.of("order", "outer");
+
+        locks.run(outer, () -> {
+            Transaction transaction = coordinator.begin(OPTIONS);
+            try (TransactionCoordinator.Scope scope = coordinator.bind(transaction);
+                    LockHandle lock = locks.acquire(LockRequest.of("order", "inner"))) {
+                locks.acquire(outer).close();
+                locks.acquire(LockRequest.of("token", "handle").withRelease(ReleaseTime.AFTER_METHOD))
+                        .close();
+
+                assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
+            }
+        });
+
         assertThat(servers.problems()).isEmpty();
     }
 

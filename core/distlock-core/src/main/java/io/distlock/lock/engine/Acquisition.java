@@ -60,9 +60,14 @@ public final class Acquisition {
         return handle.isReleaseRequested();
     }
 
-    /** Runs an action on the releasing thread, while the lock can still be extended. */
+    /** Adds an action that runs on the releasing thread, while the lock can still be extended. */
     public void beforeRelease(Runnable action) {
-        beforeRelease.set(action);
+        beforeRelease.updateAndGet(earlier -> earlier == null
+                ? action
+                : () -> {
+                    earlier.run();
+                    action.run();
+                });
     }
 
     void releasing() {

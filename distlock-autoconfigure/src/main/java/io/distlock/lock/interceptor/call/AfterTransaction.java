@@ -1,5 +1,6 @@
 package io.distlock.lock.interceptor.call;
 
+import io.distlock.lock.LockHandle;
 import io.distlock.lock.LockRequest;
 import org.aopalliance.intercept.MethodInvocation;
 
@@ -29,6 +30,9 @@ public interface AfterTransaction {
 
     /** Throws if the lock has to last until the end of a transaction that the application has bound, which Spring does not see. */
     default void rejectUnderBinding(LockedCall call, AnnotatedLock lock) {}
+
+    /** Lets such a transaction roll back if the application releases the handle before the commit. */
+    default void watchUnderBinding(LockHandle handle) {}
 
     /** Whether the thread works in a transaction. */
     boolean isActive();

@@ -72,8 +72,13 @@ public final class LockedData {
         }
         if (isWriting || (lasts && transaction.isActive())) {
             annotatedLocks.kept().add(handle, lasts, lasts && request.release().isPresent(), onLost, transaction);
-        } else if (lasts) {
+            return;
+        }
+        if (lasts) {
             keepAtRelease(handle, onLost);
+        }
+        if (lasts(request) && !isReentry(handle)) {
+            transaction.watchUnderBinding(handle);
         }
     }
 

@@ -6,7 +6,9 @@ import io.distlock.txn.Transaction;
 import io.distlock.txn.TransactionOptions;
 import io.distlock.txn.autoconfigure.TransactionEngines;
 import io.distlock.txn.autoconfigure.manager.LockWaitLimit;
+import io.distlock.txn.autoconfigure.manager.ManualBindingCheck;
 import io.distlock.txn.autoconfigure.manager.ThreadTransaction;
+import io.distlock.txn.engine.AdoptingTransaction;
 import io.distlock.txn.spi.DecisionLog;
 import io.distlock.txn.spi.LocalBranch;
 import io.distlock.txn.xa.TransactionContext;
@@ -61,6 +63,16 @@ final class SpringTransactionContext implements TransactionContext {
         lockWait.of(transaction.transaction().id()).ifPresent(transaction::limitLockWaitsAcrossServices);
         managed(transaction.transaction())
                 .ifPresent(managed -> managed.attach(() -> new JtaWork(transaction, flushFailures, caches, problems)));
+        // SQL under a manual binding joins this transaction instead of the bound one.
+        if (managed(transaction.transaction()).isPresent()
+                && transaction.transaction() instanceof AdoptingTransaction adopting) {
+            adopting.writes().observe(sql -> {
+                if (sql != null) {
+                    ManualBindingCheck.writing();
+                }
+                return () -> {};
+            });
+        }
     }
 
     @Override

@@ -80,6 +80,39 @@ class BoundTransactionTests {
     }
 
     @Test
+    void bindingInsideAWritingSpringTransactionIsRejected() {
+        Transaction transaction = coordinator().begin(ORDER);
+
+        assertThatThrownBy(() -> app.inLocal(() -> {
+                    try (Scope scope = coordinator().bind(transaction)) {
+                        app.insert("a");
+                    }
+                }))
+                .hasMessageContaining(TransactionProblem.MANUAL_BINDING.tag());
+
+        assertThat(coordinator().current()).isEmpty();
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+        assertThat(transaction.commit()).isInstanceOf(Outcome.RolledBack.class);
+        assertThat(app.notes()).isEmpty();
+    }
+
+    @Test
+    void bindingInsideAReadOnlySpringTransactionPasses() {
+        TransactionTemplate reading = app.template(PROPAGATION_REQUIRED);
+        reading.setReadOnly(true);
+        Transaction transaction = coordinator().begin(ORDER);
+
+        reading.executeWithoutResult(status -> {
+            try (Scope scope = coordinator().bind(transaction)) {
+                app.notes();
+            }
+        });
+
+        assertThat(transaction.commit()).isInstanceOf(Outcome.Committed.class);
+        assertThat(app.reported()).isEmpty();
+    }
+
+    @Test
     void readsAndIndependentWritesPass() {
         TransactionTemplate reading = app.template(PROPAGATION_REQUIRED);
         reading.setReadOnly(true);
